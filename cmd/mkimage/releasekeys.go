@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/textenc"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/service/node/process/cliout"
 	"tramxa/service/update"
@@ -80,11 +81,15 @@ func openKeys(dir, passphrases string) ([]*update.PrivateKey, error) {
 		return nil, err
 	}
 	var keys []*update.PrivateKey
-	for i, line := range lines {
+	for i, line := range decodeLines(lines) {
 		if line == "" {
 			continue
 		}
-		k, err := update.ReadPrivateKey(filepath.Join(dir, keyFile(i+1)), line)
+		name := filepath.Join(dir, keyFile(i+1))
+		k, err := update.ReadPrivateKey(name, line)
+		if errors.Is(err, update.ErrPassphrase) && i < len(lines) && lines[i] != line { // releases before 0.7.0 did not decode
+			k, err = update.ReadPrivateKey(name, lines[i])
+		}
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil, hint.Wrap(err, fmt.Sprintf("copy that key there, or leave line %d of the passphrases empty to sign without it", i+1))
 		}
@@ -94,6 +99,18 @@ func openKeys(dir, passphrases string) ([]*update.PrivateKey, error) {
 		keys = append(keys, k)
 	}
 	return keys, nil
+}
+
+// decodeLines converts the lines of a file from Windows to plain UTF-8.
+func decodeLines(lines []string) (decoded []string) {
+	text := []byte(strings.Join(lines, "\n"))
+	if len(text)%2 == 1 { // UTF-16BE ends with the byte of the newline
+		text = append(text, '\n')
+	}
+	for line := range strings.Lines(string(textenc.UTF8(text))) {
+		decoded = append(decoded, cliout.TrimLine(line))
+	}
+	return decoded
 }
 
 // readPassphrases reads the passphrases of existing keys, and hides them at a terminal.
@@ -148,6 +165,10 @@ func makeKeys(dir, passphrases string, n, threshold int) (update.Chain, error) {
 	lines, err := scanPassphrases(passphrases, cliout.Shown)
 	if err != nil {
 		return nil, err
+	}
+	lines = decodeLines(lines)
+	if err := cliout.CheckSecret(strings.Join(lines, "")); err != nil {
+		return nil, fmt.Errorf("%w: save the passphrases as UTF-8", errUsage)
 	}
 	if len(lines) != n || slices.Contains(lines, "") {
 		return nil, fmt.Errorf("%w: %d keys need %d passphrases, one per line", errUsage, n, n)

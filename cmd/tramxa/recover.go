@@ -49,7 +49,7 @@ password of the old disk. The head's new password follows, twice. The exit code 
 		if m.Lang != "vi" && m.Lang != "en" {
 			return cliout.Usagef("--lang is vi or en")
 		}
-		m.In = bufio.NewReader(std.In)
+		m.In = bufio.NewReader(cliout.NewTextReader(std.In))
 		if *asJSON {
 			m.Out = std.Err
 		}

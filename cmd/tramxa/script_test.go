@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
+	"golang.org/x/text/encoding/unicode"
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/lib/waittest"
@@ -74,6 +75,7 @@ func runScripts(t *testing.T, files []string, setup func(*testscript.Env) error)
 			"secrets":  cmdSecrets,
 			"leaks":    cmdLeaks,
 			"unzip":    cmdUnzip,
+			"utf16":    cmdUTF16,
 		},
 	})
 }
@@ -257,6 +259,16 @@ func cmdAppend(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(err)
 	_, err = f.WriteString(strings.Repeat(text, count))
 	ts.Check(errors.Join(err, f.Close()))
+}
+
+// cmdUTF16 copies a file as Windows PowerShell writes it: utf16 FROM TO.
+func cmdUTF16(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 2 {
+		ts.Fatalf("usage: utf16 FROM TO")
+	}
+	text, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(strings.ReplaceAll(ts.ReadFile(args[0]), "\n", "\r\n"))
+	ts.Check(err)
+	ts.Check(os.WriteFile(ts.MkAbs(args[1]), []byte(text), 0o600))
 }
 
 // cmdValue puts the content of a file into a variable: value PIN hub/hub.pin.

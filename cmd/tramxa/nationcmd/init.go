@@ -30,7 +30,9 @@ type urlReader struct {
 	std cliout.Stdio
 }
 
-func newURLReader(std cliout.Stdio) urlReader { return urlReader{bufio.NewScanner(std.In), std} }
+func newURLReader(std cliout.Stdio) urlReader {
+	return urlReader{bufio.NewScanner(cliout.NewTextReader(std.In)), std}
+}
 
 // read returns the URL that a flag's value stands for. Each "-" reads the next line of standard input.
 func (r urlReader) read(flag, value string) (string, error) {
@@ -44,7 +46,7 @@ func (r urlReader) read(flag, value string) (string, error) {
 			return "", cliout.Usagef("--%s: %v", flag, err)
 		}
 		defer file.Close()
-		lines = bufio.NewScanner(file)
+		lines = bufio.NewScanner(cliout.NewTextReader(file))
 	case value != "-":
 		if postgres.Password(value) != "" {
 			fmt.Fprintf(r.std.Err, "warning: other users of this machine can see the password in --%s; prefer --%[1]s @FILE\n", flag)
@@ -58,11 +60,11 @@ func (r urlReader) read(flag, value string) (string, error) {
 		lines = bufio.NewScanner(in)
 	}
 	lines.Scan() // an error leaves the text empty
-	url := strings.TrimSpace(strings.TrimPrefix(lines.Text(), "\ufeff"))
+	url := strings.TrimSpace(cliout.TrimLine(lines.Text()))
 	if url == "" {
 		return "", cliout.Usagef("--%s %s: expected a line with the URL", flag, value)
 	}
-	return url, nil
+	return url, cliout.CheckSecret(url)
 }
 
 // worker parses URL=CODES. A URL contains "=" itself, so the last one separates the codes, which may be none.

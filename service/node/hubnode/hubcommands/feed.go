@@ -49,11 +49,12 @@ func (q *feedTarget) Prepare(c op.Client) error {
 		if err != nil {
 			return err
 		}
-		line := bufio.NewScanner(in)
+		line := bufio.NewScanner(cliout.NewTextReader(in))
 		line.Scan()
-		if q.URL = strings.TrimSpace(line.Text()); q.URL == "" {
+		if q.URL = strings.TrimSpace(cliout.TrimLine(line.Text())); q.URL == "" {
 			return cliout.Usagef("--to - needs the address on the standard input")
 		}
+		return cliout.CheckSecret(q.URL)
 	}
 	return nil
 }

@@ -13,12 +13,6 @@ import (
 	"tramxa/appliance/lib/runner"
 )
 
-// Prompts that several commands share.
-const (
-	PromptNewPassword  = "(tắt UniKey / turn off UniKey) mật khẩu mới / new password:"
-	PromptRecoveryCode = "gõ mã trên phiếu khôi phục / type the code on the recovery sheet:"
-)
-
 // IsTerminal reports whether stream is a terminal, or a writer whose Unwrap method returns one.
 func IsTerminal(stream any) bool {
 	switch s := stream.(type) {
@@ -75,32 +69,4 @@ func (s Stdio) Ask(prompt string, echo Echo) (io.Reader, error) {
 	case <-interrupt:
 		return nil, ErrInterrupted
 	}
-}
-
-// AskSecret reads a password or another secret from the first line of the input, prompting as Ask does.
-func (s Stdio) AskSecret(prompt string, echo Echo) (string, error) {
-	return s.askLine(prompt, echo, "a password", 1<<10)
-}
-
-// AskRecoveryCode is like AskSecret for the code on a recovery sheet.
-func (s Stdio) AskRecoveryCode(prompt string) (string, error) {
-	return s.askLine(prompt, Shown, "the recovery code", 4<<10)
-}
-
-// AskNewPassword is like AskSecret for a new password. It asks once, because a script that
-// runs under a terminal, as with ssh -t, sends one line.
-func (s Stdio) AskNewPassword() (string, error) {
-	return s.AskSecret(PromptNewPassword, Hidden)
-}
-
-func (s Stdio) askLine(prompt string, echo Echo, what string, limit int64) (string, error) {
-	in, err := s.Ask(prompt, echo)
-	if err != nil {
-		return "", err
-	}
-	line := bufio.NewScanner(io.LimitReader(in, limit))
-	if !line.Scan() {
-		return "", Usagef("expected %s on standard input", what)
-	}
-	return line.Text(), line.Err()
 }

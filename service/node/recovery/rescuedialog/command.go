@@ -279,6 +279,6 @@ func (c *Command) keysOf(f rescue.Found) (store.Keys, error) {
 
 // Menu runs the interactive menu until the user leaves or the input ends.
 func (c *Command) Menu(ctx context.Context) error {
-	m := Menu{Command: c, In: bufio.NewReader(c.Std.In), Out: c.Std.Out}
+	m := Menu{Command: c, In: bufio.NewReader(cliout.NewTextReader(c.Std.In)), Out: c.Std.Out}
 	return m.run(ctx)
 }

@@ -61,7 +61,12 @@ func (m *Menu) ask(t i18n.Text, args ...any) (string, error) {
 // askPassword is like askVerbatim but hides the input at a terminal.
 func (m *Menu) askPassword(t i18n.Text, args ...any) (string, error) {
 	if m.interrupted || !cliout.IsTerminal(m.Std.In) {
-		return m.askVerbatim(t, args...)
+		password, err := m.askVerbatim(t, args...)
+		if err := cliout.CheckSecret(password); err != nil {
+			m.say(rtFailed, err)
+			return "", errEndOfInput // the script's next lines would answer the wrong prompts
+		}
+		return password, err
 	}
 	password, err := cliout.Stdio{In: m.Std.In, Err: m.Out}.AskSecret(m.textf(t, args...), cliout.Hidden)
 	if errors.Is(err, cliout.ErrInterrupted) {
@@ -69,6 +74,9 @@ func (m *Menu) askPassword(t i18n.Text, args ...any) (string, error) {
 		return "", err
 	}
 	if err != nil {
+		if password != "" { // the terminal is not set to UTF-8
+			m.say(rtFailed, err)
+		}
 		return "", errEndOfInput
 	}
 	return password, nil
@@ -94,7 +102,7 @@ func (m *Menu) askVerbatim(t i18n.Text, args ...any) (string, error) {
 	if err != nil && line == "" {
 		return "", errEndOfInput
 	}
-	return strings.TrimPrefix(strings.TrimRight(line, "\r\n"), "\ufeff"), nil
+	return cliout.TrimLine(line), nil
 }
 
 // number prompts until the user enters a number from 0 to most. It returns ErrBack for 0.

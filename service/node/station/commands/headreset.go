@@ -25,6 +25,9 @@ type recoverRequest struct {
 }
 
 func (q *recoverRequest) Prepare(c op.Client) (err error) {
+	if !cliout.IsTerminal(c.In) {
+		c.In = cliout.NewTextReader(c.In) // only the first line shows the encoding of both
+	}
 	in, err := c.Ask(cliout.PromptRecoveryCode, cliout.Shown)
 	if err != nil {
 		return err
@@ -36,6 +39,7 @@ func (q *recoverRequest) Prepare(c op.Client) (err error) {
 		}
 		q.Code += string(b[:])
 	}
+	q.Code = cliout.TrimLine(q.Code)
 	if q.Password, err = c.AskNewPassword(); err != nil || !config.HasLock(c.Dir) {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/access"
+	"tramxa/appliance/auth"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/lib/volatile"
@@ -119,11 +120,16 @@ func unlock(c op.Client, q unlockRequest) error {
 	if len(q.Login) > 0 {
 		prompt, echo = "(tắt UniKey / turn off UniKey) mật khẩu / password:", cliout.Hidden
 	}
-	secret, err := c.AskSecret(prompt, echo)
+	spellings, err := c.AskExistingSecret(prompt, echo)
 	if err != nil {
 		return err
 	}
-	if err := lock.UnlockAndWait(l, strings.Join(q.Login, ""), secret); err != nil {
+	login := strings.Join(q.Login, "")
+	err = lock.UnlockAndWait(l, login, spellings[0])
+	if len(spellings) > 1 && errors.Is(err, auth.ErrBadCredentials) {
+		err = lock.UnlockAndWait(l, login, spellings[1])
+	}
+	if err != nil {
 		return err
 	}
 	return c.Print(map[string]bool{"unlocked": true}, "unlocked until the PC is switched off\n")
