@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
 )
 
@@ -53,14 +52,11 @@ func (m Managed) State() State {
 			"There is no certificate yet. Order one with 'tramxa hub acme start', or see why with 'tramxa hub acme status'.")}
 	}
 	s := State{Until: pair.Leaf.NotAfter}
-	notice := s.Until.Sub(check.WarnFrom(pair.Leaf.NotBefore, s.Until))
-	if _, renewed := m.Source(); renewed { // the renewal is due by then, and is not late at once
-		notice = notice / 10 * 7
-	}
+	_, renewed := m.Source()
 	if list := missing(pair.Leaf, m.Hosts); len(list) > 0 {
 		s.Fault = i18n.Sprintf("Chứng thư không mang tên %s. Gõ lại “tramxa hub acme start” với đủ các tên.",
 			"The certificate does not cover %s. Run 'tramxa hub acme start' again with all names.", strings.Join(list, ", "))
-	} else if time.Until(s.Until) < notice {
+	} else if time.Now().After(warnFrom(pair.Leaf, renewed)) {
 		s.Fault = i18n.Sprintf("Chứng thư chỉ dùng được đến ngày %s và chưa được gia hạn. Gõ “tramxa hub acme status” để xem lý do.",
 			"The certificate is valid only until %s and has not been renewed. 'tramxa hub acme status' says why.", s.Until.Local().Format("02/01/2006"))
 	}

@@ -287,3 +287,27 @@ func TestAuthorityNameConstraints(t *testing.T) {
 		}
 	}
 }
+
+// certbot renews when 30 days or a third of the life are left, or half of a life under ten days, and runs twice a day.
+func TestNoWarningUntilRenewalIsLate(t *testing.T) {
+	for _, tt := range []struct {
+		days, hoursLeft int
+		want            bool
+	}{
+		{90, 29*24 + 18, false},
+		{90, 22 * 24, false},
+		{90, 20 * 24, true},
+		{45, 14 * 24, false},
+		{45, 10 * 24, true},
+		{6, 60, false},
+		{6, 24, true},
+		{365, 31 * 24, false},
+		{365, 29 * 24, true}, // a person renews it
+	} {
+		leaf := &x509.Certificate{NotBefore: day0, NotAfter: day0.AddDate(0, 0, tt.days)}
+		fault := checkDates(leaf, leaf.NotAfter.Add(-time.Duration(tt.hoursLeft)*time.Hour))
+		if got := fault.En != ""; got != tt.want {
+			t.Errorf("%d days, %d hours left: got warning %t, want %t", tt.days, tt.hoursLeft, got, tt.want)
+		}
+	}
+}
