@@ -157,6 +157,9 @@ func TestOfficePagesOverHTTPS(t *testing.T) {
 		if !strings.Contains(page, localui.Fingerprint(root.Bytes)) || !strings.Contains(page, hubpages.WindowsThumbprint(root.Bytes)) || file != string(root.Bytes) {
 			t.Errorf("%s shows another certificate", place)
 		}
+		if !strings.Contains(page, "Giữ lại (Keep)") {
+			t.Errorf("%s: got no advice for a blocked download, want some", place)
+		}
 	}
 
 	s.inABrowser(home)
