@@ -156,7 +156,7 @@ func importRules() []importRule {
 	for i := 1; i < len(layers); i++ {
 		rules = append(rules, importRule{from: layers[i : i+1], deny: layers[:i], reason: "imports go one way: " + strings.Join(layers, " → ")})
 	}
-	for _, cmd := range []string{"cmd/fieldsim", "cmd/mkimage", "cmd/mkrules", "cmd/tramxa"} {
+	for _, cmd := range []string{"cmd/fieldsim", "cmd/mkcommunes", "cmd/mkimage", "cmd/mkrules", "cmd/tramxa"} {
 		rules = append(rules, importRule{from: []string{cmd}, deny: []string{"cmd"}, allow: []string{cmd, "cmd/internal"}, reason: "commands are independent of each other"})
 	}
 	// Each group of appliance may import the core, lib, and the groups listed here.

@@ -8,6 +8,7 @@ import (
 	"tramxa/localui"
 	"tramxa/localui/dashboard"
 	"tramxa/localui/editionpages"
+	"tramxa/localui/hubsetup"
 	"tramxa/localui/paperpages"
 	"tramxa/localui/qualitypages"
 	"tramxa/localui/querypages"
@@ -92,7 +93,10 @@ var siteMap = []struct {
 		{path: "/khu-vuc", key: "relay.menu", also: []string{localui.CourierUploadPath}},
 		{path: "/sao-luu", key: "copies.menu"},
 		{path: "/ky-thuat", key: "menu.care"},
-		{path: "/dia-gioi", key: "border.title", children: []mapEntry{{path: localui.OutlinesPath, key: "atlas.outlines"}}},
+		{path: "/dia-gioi", key: "border.title", children: []mapEntry{
+			{path: localui.OutlinesPath, key: "atlas.outlines"},
+			{path: hubsetup.CorrectionsPath, key: "hubsetup.corrections.title"},
+		}},
 		{path: "/han-nop", key: "deadline.menu"},
 		{path: localui.SignersPath, key: "signers.link"},
 		{path: restoredPath, key: "restored.title", when: (*hubPages).accessPending, warns: func(*hubPages, *localui.Visit) bool { return true }},

@@ -1,5 +1,5 @@
-// Package hubsetup has the pages of a hub's guided setup, and the page that makes a join code. Package
-// hubpages adds them to its site.
+// Package hubsetup has the pages of a hub's guided setup, the page that makes a join code, and the page that
+// corrects the list of communes. Package hubpages adds them to its site.
 package hubsetup
 
 import (
@@ -39,6 +39,8 @@ type Pages struct {
 func (p Pages) Register(handle func(pattern string, h localui.Handler)) {
 	handle("GET "+CodePath, p.codeForm)
 	handle("POST "+CodePath, p.codePost)
+	handle("GET "+CorrectionsPath, p.correctionsPage)
+	handle("POST "+CorrectionsPath, p.correctCommunes)
 	if !p.Setup.Guided() {
 		return
 	}

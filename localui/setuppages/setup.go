@@ -83,7 +83,7 @@ func (v *setupVisit) sent(field string) string { return strings.TrimSpace(v.r.Po
 // New returns the setup's handler. Each step is at /cai-dat/STEP:
 //
 //	ngon-ngu     POST language
-//	don-vi       GET tinh, q, ma · POST unit, unit_name (not in the list), place
+//	don-vi       GET tinh, q, ma · POST unit, unit_name (optional if in the list), place
 //	dong-ho      POST date (dd/mm/yyyy), time (hh:mm), shown (as the page gave it)
 //	may          POST; /cai-dat/may/thu POST starts the disk test
 //	noi-tinh     POST station, mint, hub (comma-separated), pin, later; /cai-dat/noi-tinh/tep POST file (multipart), /cai-dat/noi-tinh/usb POST id

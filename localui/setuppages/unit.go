@@ -75,13 +75,16 @@ func viewUnit(s *setup, v *setupVisit) (any, error) {
 		if u, ok := s.o.Units.ByCode(code, population.Date{}); ok {
 			line := lineOfUnit(u)
 			b.Chosen, b.Name = &line, line.Name
+			if typed := s.state.UnitName; code == s.state.Unit && typed != line.Name && !q.Has("ma") && !b.Asked {
+				b.Chosen, b.Name, b.Manual = nil, typed, true
+			}
 		} else if code != "" && !b.Asked {
 			b.Manual = true // from a seed file that is newer than the list
 		}
 	}
 	if k := s.state.Known; k.UnitName != "" && code == k.Unit && !q.Has("tay") && !v.r.PostForm.Has("unit_name") {
 		b.Chosen, b.Invited, b.Manual = cmp.Or(b.Chosen, &unitLine{Code: code, Name: k.UnitName}), true, false
-		b.Name = b.Chosen.Name
+		b.Chosen.Name, b.Name = k.UnitName, k.UnitName
 	}
 	b.Manual = b.Manual || b.Chosen == nil && len(v.faults) > 0 // show the fields that have errors
 	if b.Manual && b.Name == "" && code == s.state.Unit {
@@ -115,7 +118,8 @@ func postUnit(s *setup, v *setupVisit) error {
 	}
 	if s.o.Units != nil {
 		if u, ok := s.o.Units.ByCode(code, population.Date{}); ok {
-			line = lineOfUnit(u)
+			// The user and the province may know a name that is newer than the list.
+			line.Name, line.Province = cmp.Or(line.Name, unitFullName(u)), u.Province
 		}
 	}
 	switch {

@@ -62,6 +62,14 @@ func TestUnitNotInTheList(t *testing.T) {
 	}
 }
 
+func TestTypedUnitNameOverridesList(t *testing.T) {
+	f := newFirstStart(t, nil)
+	f.through("ngon-ngu")
+	f.Post("/cai-dat/don-vi", url.Values{"unit": {"23764"}, "unit_name": {"Phường Ia Grai"}, "place": {""}}).Is(http.StatusOK)
+	f.Get("/cai-dat/don-vi").MustContain(`value="Phường Ia Grai"`, "Trạm y tế phường Ia Grai")
+	f.Get("/cai-dat/don-vi?ma=23764").MustContain("<b>Xã Ia Grai</b>")
+}
+
 // TestPrefilledSetupNeedsOnlyConfirmation checks that with a seed file each step is one click.
 func TestPrefilledSetupNeedsOnlyConfirmation(t *testing.T) {
 	f := newFirstStart(t, func(o *setuppages.Options) {

@@ -28,7 +28,7 @@ func Units(std cliout.Stdio) *cobra.Command {
 	cli.LimitFlagsTo(f, "import", "preview")
 	c.AddOps(cmd, hubcommands.ListUnitsCommand)
 	cli.SetDefault(cmd.Commands()[0])
-	c.AddOps(cmd, hubcommands.AdoptUnitsCommand)
+	c.AddOps(cmd, hubcommands.AdoptUnitsCommand, hubcommands.UnitCorrectionsCommand, hubcommands.CorrectUnitsCommand)
 	cli.AddSubcommand(cmd, "import FILE", "Import communes from an Excel or CSV file",
 		"units.xlsx --dir hub", func(ctx context.Context, args []string) error {
 			return importUnits(ctx, args[0], *c.Dir, *preview, *c.JSON, std)

@@ -27,7 +27,7 @@ func TestListHasTheWholeCountry(t *testing.T) {
 			kinds[u.Kind]++
 		}
 	}
-	if want := map[string]int{"xa": 2611, "phuong": 697, "dac-khu": 13}; !maps.Equal(kinds, want) {
+	if want := map[string]int{"xa": 2599, "phuong": 709, "dac-khu": 13}; !maps.Equal(kinds, want) {
 		t.Errorf("got %v, want %v", kinds, want)
 	}
 }

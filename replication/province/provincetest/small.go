@@ -42,7 +42,7 @@ func (w *Fixture) Join(unit uint32, day population.Date, adults int) *Book {
 	w.SetDay(day)
 	b := &Book{Station: journal.Station(len(w.Stations) + 1), w: w}
 	s := replicationtest.NewStation(b.Station, 1)
-	s.SetGenesis(uint32(b.Station), fmt.Sprint(unit), w.Now())
+	s.SetGenesis(uint32(b.Station), fmt.Sprintf("%05d", unit), w.Now())
 	w.must(w.Hub.RegisterStation(w.t.Context(), s.Registration(), fmt.Sprint("Trạm y tế ", unit)))
 	w.Stations, w.sent = append(w.Stations, s), append(w.sent, 0)
 

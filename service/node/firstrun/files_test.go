@@ -64,12 +64,18 @@ func TestSetupReadsFilesFromDrive(t *testing.T) {
 func TestSetupUsesOnlyValidListOfCommunes(t *testing.T) {
 	t.Parallel()
 	const list = "province_code,province,commune_code,kind,name\n52,Gia Lai,23764,Xã,Ia Grai\n"
-	for text, want := range map[string]bool{list: true, list + "52,Gia Lai,x,Xã,Ia Hrung\n": false, "a,b\n1,2\n": false} {
+	const builtIn = 3321
+	for text, want := range map[string]int{list: 1, list + "52,Gia Lai,x,Xã,Ia Hrung\n": builtIn, "a,b\n1,2\n": builtIn, "": builtIn} {
 		f := emptyPC(t)
-		putFile(t, filepath.Join(string(f.Base), unitsFile), text)
+		if text != "" {
+			putFile(t, filepath.Join(string(f.Base), unitsFile), text)
+		}
 		units, err := f.units()
-		if got := units != nil && units.Len() == 1; got != want || err != nil {
-			t.Errorf("%q: got used %t and error %v, want %t and none", text, got, err, want)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := units.Len(); got != want {
+			t.Errorf("%q: got %d communes, want %d", text, got, want)
 		}
 	}
 }

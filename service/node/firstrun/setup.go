@@ -34,6 +34,7 @@ import (
 	"tramxa/localui/rekeyform"
 	"tramxa/localui/setuppages"
 	"tramxa/replication/identity"
+	"tramxa/replication/province/communelist"
 	"tramxa/service"
 	"tramxa/service/boot/pcctl"
 	"tramxa/service/node/process/cliout"
@@ -223,11 +224,11 @@ func prefillOf(s seed.Seed) setuppages.Prefill {
 	return setuppages.Prefill{Language: s.Language, Station: s.Station, Mint: s.Mint, Unit: s.Unit, Place: s.Name, Hub: s.Hub, HubPin: s.HubPin, Invitation: s.Invitation}
 }
 
-// units reads the optional list of communes.
+// units returns the installation's list of communes, or the built-in one if it has no valid list.
 func (f *Wizard) units() (*codelist.Units, error) {
 	file, err := os.Open(filepath.Join(string(f.Base), unitsFile))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
+		return communelist.Country()
 	}
 	if err != nil {
 		return nil, err
@@ -239,7 +240,7 @@ func (f *Wizard) units() (*codelist.Units, error) {
 	}
 	if err != nil {
 		f.Log.Warn("the list of communes is ignored; check it with 'tramxa hub units import FILE --preview'", "error", err, "bad_lines", len(bad))
-		return nil, nil
+		return communelist.Country()
 	}
 	f.Log.Info("read the list of communes", "units", u.Len(), "notes", u.Review().Notes("en"))
 	return u, nil

@@ -13,6 +13,7 @@ import (
 	"fmt"
 	"math/big"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -20,12 +21,15 @@ import (
 	"tramxa/appliance/exchange/communes"
 	"tramxa/appliance/exchange/signers"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/check"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/geo"
 	"tramxa/replication/docstore"
 	"tramxa/replication/hub"
 	"tramxa/replication/link"
 	"tramxa/replication/orders"
+	"tramxa/replication/province/borders"
+	"tramxa/replication/province/communelist"
 	"tramxa/replication/province/questions"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/stations"
@@ -73,6 +77,18 @@ func walkChanges(t *testing.T, n, leader *Node) {
 		}
 	}
 	w.Command("POST /v1/units/adopt?province=12", "", "units.import")
+	outdate := func() {
+		rows := communelist.Of("12")
+		rows[0].Name = "Tên Cũ"
+		must(0, docstore.Write(t.Context(), n.Hub, borders.BuiltIn.Set("12", rows)))
+		if !slices.ContainsFunc(n.Checks(), func(c check.Check) bool { return c.Name == "communes" }) {
+			t.Error("got no check for an outdated list of communes, want one")
+		}
+	}
+	outdate()
+	w.Command("POST /v1/units/corrections", "", "units.import")
+	outdate()
+	w.Page("POST /dia-gioi/danh-muc", "", "units.import")
 	w.Command("POST /v1/addresses?address=hub.example:443", "", "addresses.set")
 	w.Command("DELETE /v1/addresses", "", "addresses.set")
 	w.Page("POST /trang-thai/dia-chi", "dia-chi=hub.example:443,[2001:db8::7]:8492", "addresses.set")

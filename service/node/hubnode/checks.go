@@ -14,8 +14,10 @@ import (
 	"tramxa/appliance/exchange/signers"
 	"tramxa/appliance/lib/check"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/localui/hubsetup"
 	"tramxa/replication/province/acmecert"
 	"tramxa/replication/province/agency"
+	"tramxa/replication/province/communelist"
 	"tramxa/replication/province/dhis2"
 	"tramxa/replication/province/districts"
 	"tramxa/replication/province/pgfeed"
@@ -31,7 +33,7 @@ func (n *Node) Checks() check.List {
 		list = slices.DeleteFunc(list, func(c check.Check) bool { return c.Name == "backup" || c.Name == "volume" })
 	}
 	var failed error
-	for _, read := range []func(time.Time) (check.List, error){n.serviceChecks, n.invitationChecks, n.signerChecks, n.revocationChecks, n.sharing().TokenChecks} {
+	for _, read := range []func(time.Time) (check.List, error){n.serviceChecks, n.invitationChecks, n.signerChecks, n.revocationChecks, n.communeChecks, n.sharing().TokenChecks} {
 		more, err := read(now)
 		list, failed = append(list, more...), cmp.Or(failed, err)
 	}
@@ -84,6 +86,17 @@ func (n *Node) serviceChecks(now time.Time) (list check.List, _ error) {
 		}
 	}
 	return list, cmp.Or(err1, err2, err3)
+}
+
+// communeChecks reports corrections of the built-in list of communes that the hub has not taken.
+func (n *Node) communeChecks(now time.Time) (check.List, error) {
+	list, err := communelist.Corrections(n.Hub)
+	if len(list) == 0 {
+		return nil, err
+	}
+	c := check.Check{Name: "communes", Title: i18n.Text{Vi: "Danh mục xã", En: "List of communes"}, Link: hubsetup.CorrectionsPath,
+		Remedy: i18n.Text{Vi: "Xem rồi bấm Cập nhật.", En: "Review them with 'tramxa hub units corrections'."}}
+	return check.List{c.Failed(now, i18n.Sprintf("%d xã, phường đã đổi mã, loại hoặc tên.", "Communes with a new code, kind or name: %d.", len(list)))}, err
 }
 
 // endsSoon reports whether something that is valid from start to end is due for a warning.
