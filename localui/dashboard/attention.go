@@ -8,6 +8,7 @@ import (
 
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/reporting/indicator"
+	"tramxa/localui/rates"
 )
 
 // A Concern is something that needs attention, with its figure and a link to the page on which to act.
@@ -97,11 +98,15 @@ func fewCases(i indicator.Indicator, f indicator.Figure) bool {
 // goalConcerns returns the concerns about indicators that miss their goals, and checks that are behind their targets.
 // A miss that may be chance is only Routine.
 func (v *view) goalConcerns() (list []Concern) {
+	comparisons := 1 // the whole region is not picked out of many
+	if v.place.Code != "" {
+		comparisons = v.comparisons(v.shown())
+	}
 	for _, i := range v.shown() {
-		f := v.current(i)
-		add := func(certain bool, key string, goal float64) {
+		f, goal := v.current(i), v.goal(i)
+		add := func(certain bool, key string) {
 			u := Deviation
-			text := v.Text(key, "name", strings.ToLower(v.shortLabel(i)), "goal", v.Decimal(goal, 0))
+			text := v.Text(key, "name", strings.ToLower(v.shortLabel(i)), "goal", v.target(goal.value))
 			if !certain {
 				u = Routine
 				text += " " + v.Text("atlas.concern_chance")
@@ -109,18 +114,16 @@ func (v *view) goalConcerns() (list []Concern) {
 			list = append(list, v.about(i, u, v.brief(i, f), text))
 		}
 		switch {
-		case !f.Known:
+		case !f.Known, v.minor(i, v.place):
 		case i.Code == "early_marriage" && f.Count > 0 && f.Of < minCases:
 			list = append(list, v.about(i, Deviation, v.Num(f.Count), v.Text("atlas.concern_early_count")))
 		case i.Code != "early_marriage" && fewCases(i, f):
-		case i.Goal > 0 && i.Health && f.Value < i.Goal:
-			add(f.High < i.Goal, "atlas.concern_below", i.Goal)
-		case i.Goal > 0 && !i.Health && f.Value > i.Goal:
-			add(f.Low > i.Goal, "atlas.concern_above", i.Goal)
+		case goal.isMissedBy(i, f):
+			add(v.goalMark(i, f, comparisons) == missed, goal.concernKey(i))
 		case i.Code == "fertility" && f.Value < replacementLevel:
-			add(f.High < replacementLevel, "atlas.concern_fertility", 0)
+			add(rates.AgainstGoal(i, f, replacementLevel, comparisons) == rates.Below, "atlas.concern_fertility")
 		case i.Code == "early_marriage" && f.Count > 0:
-			add(true, "atlas.concern_early", 0)
+			add(true, "atlas.concern_early")
 		}
 	}
 	for check, code := range checkCodes {
@@ -140,7 +143,7 @@ func (v *view) changeConcerns() (list []Concern) {
 		c := v.compare(i, v.place, v.yearBefore())
 		enoughCases := !c.now.Small && !c.then.Small
 		disjoint := c.now.Low > c.then.High || c.now.High < c.then.Low
-		if enoughCases && disjoint && !v.tooOpen(i, v.place, v.months) {
+		if enoughCases && disjoint && !v.minor(i, v.place) && !v.tooOpen(i, v.place, v.months) {
 			key := "atlas.concern_change"
 			if c.narrowed {
 				key = "atlas.concern_change_same"
@@ -179,7 +182,7 @@ func (v *view) dataConcerns() (list []Concern) {
 			c.Action, c.Href = v.Text(action.Key), v.remedyHref(action)
 		}
 	}
-	if i := named("elderly_check"); v.current(i).Known {
+	if i := named("elderly_check"); v.current(i).Known && !v.minor(i, v.place) {
 		if f := v.current(i); f.Count < int(f.Of) {
 			list = append(list, v.about(i, Routine, v.Num(int(f.Of)-f.Count), v.Text("atlas.concern_elderly")))
 		}

@@ -19,6 +19,9 @@ func (v *view) compare(i indicator.Indicator, p indicator.Place, other report.Mo
 	if c, ok := v.compareOfficial(i, p, other); ok {
 		return c
 	}
+	if c, ok := v.compareReports(i, p, other); ok {
+		return c
+	}
 	selected := report.Months{From: v.months.From, To: v.end()}
 	if other.To-other.From == v.months.To-v.months.From {
 		selected = v.months

@@ -99,7 +99,7 @@ func (v *view) notes() (notes []string, err error) {
 	notes = append(notes, merged...)
 	s := v.sum(v.place, v.months)
 	notes = append(notes, v.extentNotes(s.Extent)...)
-	if s.ClosedMonths > 0 && (s.Unclosed > 0 || s.Extent.Open) {
+	if s.ClosedMonths > 0 && (s.Unclosed > 0 || s.Extent.Open) && !v.booksArePart() {
 		notes = append(notes, v.Text("atlas.closed_only"))
 	}
 	if s.HasLateRegistration() {
@@ -200,7 +200,7 @@ func (v *view) coverageLink() link {
 // noneClosed reports whether the selected place has books, but no closed month in m and so no rates.
 func (v *view) noneClosed(m report.Months) bool {
 	s := v.sum(v.place, m)
-	return s.Extent.Books > 0 && s.ClosedMonths == 0
+	return s.Extent.Books > 0 && s.ClosedMonths == 0 && !v.rate(named("birth_rate"), v.place, m).Known
 }
 
 // stateOf returns the label of p's coverage state, or "" if p has closed the selected months. At a district

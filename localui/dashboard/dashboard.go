@@ -16,7 +16,7 @@ func (v *view) dashboard() *document {
 	v.addTiles(d)
 	d.Tiles[0].Distinct = v.distinctText("atlas.distinct")
 	if v.noPersons() {
-		d.Panels = []panel{v.indicators()}
+		d.Panels = append(v.planTable(), v.indicators())
 		return d
 	}
 	vital := v.events("atlas.vital", "births", "deaths", leadHeight)
@@ -27,6 +27,7 @@ func (v *view) dashboard() *document {
 	if !v.external {
 		d.Panels = append(d.Panels, v.checks(), v.methods())
 	}
+	d.Panels = append(d.Panels, v.planTable()...)
 	d.Panels = append(d.Panels, v.trend(named("fertility"), 12), v.trend(named("sex_ratio_at_birth"), 12), v.trend(named("third_births"), 12),
 		v.trend(named("ageing_index"), 1), v.events("atlas.moves", "arrivals", "departures", 0), v.events("atlas.marriages", "married", "divorced", 0), v.indicators())
 	if v.onScreen() || v.param("tep") == "pdf" {
@@ -69,10 +70,10 @@ func (v *view) indicators() panel {
 	for _, i := range shown {
 		name := cell{Text: v.heading(i), Href: v.href(chartPath, "chi-so", i.Code)}
 		if !v.onScreen() {
-			name.Below = i.Formula.In(v.Lang)
+			name.Below = v.formula(i)
 		}
 		row := append([]cell{name}, v.detailed(i, v.current(i))...)
-		v.markBooksOnly(&row[1], i, v.place)
+		v.markCoverage(&row[1], i, v.place)
 		p.Rows = append(p.Rows, row)
 		before = append(before, v.compare(i, v.place, v.yearBefore()))
 	}

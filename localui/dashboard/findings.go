@@ -36,7 +36,7 @@ func (v *view) findingName(i indicator.Indicator) string {
 
 // levelFinding puts the selected place's value of an indicator into the text key, unless it is a count that lacks months.
 func (v *view) levelFinding(key string, i indicator.Indicator) string {
-	if f := v.current(i); solid(i, f) && i.Comparable(f) {
+	if f := v.current(i); solid(i, f) && i.Comparable(f) && !v.minor(i, v.place) {
 		return v.Text(key, "name", v.findingName(i), "value", v.amount(i, f.Value))
 	}
 	return ""
@@ -90,7 +90,7 @@ func (v *view) trendFinding(i indicator.Indicator, c course) string {
 	last := c.windows[len(c.windows)-1]
 	then := last
 	then.From, then.To = last.From-12, last.To-12
-	if !slices.Contains(c.windows, then) || !v.recent(c) {
+	if !slices.Contains(c.windows, then) || !v.recent(c) || v.fewBooks(v.place) {
 		return ""
 	}
 	now, before := v.of(i, c.Place, last), v.of(i, c.Place, then)
@@ -121,16 +121,22 @@ func counted(i indicator.Indicator, f indicator.Figure) indicator.Figure {
 
 // goalsFinding says how many of the indicators are below their goals, if all have a solid value.
 func (v *view) goalsFinding(codes ...string) string {
-	below := 0
+	below, planned := 0, false
 	for _, code := range codes {
 		i := named(code)
-		if f := v.current(i); !solid(i, f) {
+		f, goal := v.current(i), v.goal(i)
+		if !solid(i, f) || v.minor(i, v.place) {
 			return ""
-		} else if f.Value < i.Goal {
+		}
+		planned = planned || goal.planned
+		if f.Value < goal.value {
 			below++
 		}
 	}
-	if below == 0 {
+	switch {
+	case planned:
+		return v.Text("atlas.find_plan", "n", len(codes)-below, "of", len(codes))
+	case below == 0:
 		return v.Text("atlas.find_goals_met", "of", len(codes))
 	}
 	return v.Text("atlas.find_goals", "n", below, "of", len(codes))

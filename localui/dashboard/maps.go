@@ -145,6 +145,9 @@ func (v *view) greyKey(areas []chart.Area, unknown string) string {
 
 func (v *view) area(i indicator.Indicator, p indicator.Place, m report.Months, state coverage.State) chart.Area {
 	f, shape := v.of(i, p, m), v.shape(p.Code)
+	if v.minorIn(i, p, m) { // a color would rank it
+		f = indicator.Figure{}
+	}
 	a := chart.Area{Code: p.Code, Name: shortName(p.Name), Text: v.figure(i, f).Text, Href: v.href(Path, "noi", p.Code),
 		Value: plottable(f.Known, f.Value), Small: f.Known && f.Small, Absent: state == coverage.NotJoined && !f.Known && !f.Hidden, Marked: p.Code == v.place.Code,
 		Point: v.land.Points[p.Code], Rings: shape.Polygons(), Merged: shape.Merged, Stale: shape.Stale}

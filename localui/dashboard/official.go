@@ -9,13 +9,12 @@ import (
 	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
-	"tramxa/localui/reports"
+	"tramxa/localui/rates"
 )
 
-// reportOf returns the official report of p for m, or nil. Only a period with a TotalsForm has one. Until the
-// period ends, the report adds nothing to the books unless it has carried totals or paper.
-func (v *view) reportOf(p indicator.Place, m report.Months) *report.Report {
-	if v.land.Reports == nil || p.Subset != "" || m.TotalsForm() == "" || v.path == ForecastPath {
+// reportsOf returns the result of Data.Reports, or nil. Only a period with a TotalsForm has reports.
+func (v *view) reportsOf(m report.Months) map[string]*report.Report {
+	if v.land.Reports == nil || m.TotalsForm() == "" || v.path == ForecastPath {
 		return nil
 	}
 	all, ok := v.reports[m]
@@ -25,7 +24,16 @@ func (v *view) reportOf(p indicator.Place, m report.Months) *report.Report {
 		v.reports[m] = all
 		v.err = cmp.Or(v.err, err)
 	}
-	r := all[p.Code]
+	return all
+}
+
+// reportOf returns the official report of p for m, or nil. Until the period ends, the report adds nothing to the
+// books unless it has carried totals or paper.
+func (v *view) reportOf(p indicator.Place, m report.Months) *report.Report {
+	if p.Subset != "" {
+		return nil
+	}
+	r := v.reportsOf(m)[p.Code]
 	if r == nil {
 		return nil
 	}
@@ -41,13 +49,14 @@ func exceedsBooks(r *report.Report) bool {
 		slices.ContainsFunc(r.Rows, func(row report.Row) bool { return row.Carried != 0 || row.Paper != 0 }))
 }
 
-// official returns the exact total or ratio i in the official report. ok is false if the report has none.
+// official returns the exact value of i by the official report. ok is false if that of the books stands.
 func (v *view) official(i indicator.Indicator, p indicator.Place, m report.Months) (f indicator.Figure, ok bool) {
 	if i.Code == ratioFall {
 		return v.officialFall(p, m)
 	}
-	if reports.IsRatio(i) {
-		return v.officialRatio(i, p, m)
+	if rates.Allows(i) {
+		rate := v.rate(i, p, m)
+		return rate.Figure, rate.FromReport
 	}
 	formula, ok := report.TotalLines[i.Code]
 	if !ok {
@@ -72,27 +81,6 @@ func (v *view) official(i indicator.Indicator, p indicator.Place, m report.Month
 	return f, true
 }
 
-// officialRatio is official for a ratio of the report's rows. ok is also false if the books give the same value.
-func (v *view) officialRatio(i indicator.Indicator, p indicator.Place, m report.Months) (f indicator.Figure, ok bool) {
-	r := v.reportOf(p, m)
-	if r == nil {
-		return f, false
-	}
-	parts := []*report.Report{r}
-	// The rows of the sum may cover different communes. After a change of borders, only the sum may be available.
-	if p.Code == "" && r.Cover != nil && len(v.reports[m]) > r.Cover.Communes {
-		parts = nil
-		for code, part := range v.reports[m] {
-			if code != "" {
-				parts = append(parts, part)
-			}
-		}
-	}
-	ratio := reports.RatioOf(i, parts...)
-	ratio.Open, ratio.Partial = v.sum(p, m).Extent.Open, ratio.Partial || v.lacksPart(p, m)
-	return ratio.Replace(i, i.Of(v.sum(p, m)))
-}
-
 const ratioFall = "sex_ratio_at_birth_fall"
 
 // officialFall is like official for the fall in the sex ratio at birth. ok is false if the books give both years' ratios.
@@ -107,10 +95,7 @@ func (v *view) officialFall(p indicator.Place, m report.Months) (f indicator.Fig
 	var ratios []indicator.Figure
 	beyondBooks, complete := false, true
 	for _, months := range []report.Months{before, m} {
-		ratio, official := v.officialRatio(i, p, months)
-		if !official {
-			ratio = i.Of(v.sum(p, months))
-		}
+		ratio, official := v.official(i, p, months)
 		r := v.reportOf(p, months)
 		ratios = append(ratios, ratio)
 		ok = ok || official
@@ -141,22 +126,6 @@ func (v *view) discloseFall(p indicator.Place, m report.Months, f indicator.Figu
 	return shown
 }
 
-// discloseRatio recomputes a result of officialRatio from the counts that the disclosure rule allows.
-func (v *view) discloseRatio(i indicator.Indicator, p indicator.Place, f indicator.Figure) indicator.Figure {
-	count, base := v.rule.Count(f.Count), v.rule.Count(int(f.Of))
-	switch {
-	case !f.Known, i.Health && !v.rule.AllowsSensitive(v.levelOf(p.Code)):
-		return indicator.Figure{}
-	case count.Status == disclosure.Hidden, base.Status == disclosure.Hidden:
-		return indicator.Figure{Hidden: true}
-	}
-	shown := reports.RatioFigure(i, count.N, base.N)
-	shown.Open, shown.Partial, shown.Unrecorded = f.Open, f.Partial, f.Unrecorded
-	shown.Unknown = v.rule.Count(f.Unknown).N
-	shown.Rounded = base.Status == disclosure.Rounded
-	return shown
-}
-
 // lacksPart reports whether the official report for m names p, or one of its parts, as incomplete.
 func (v *view) lacksPart(p indicator.Place, m report.Months) bool {
 	c := v.reports[m][""].Cover
@@ -171,8 +140,8 @@ func (v *view) discloseTotal(i indicator.Indicator, p indicator.Place, m report.
 	if i.Code == ratioFall {
 		return v.discloseFall(p, m, f)
 	}
-	if reports.IsRatio(i) {
-		return v.discloseRatio(i, p, f)
+	if rates.Allows(i) {
+		return v.rate(i, p, m).Disclosed(i, v.rule, v.levelOfRate(v.rate(i, p, m), p, m))
 	}
 	c := v.rule.Total(i.Code, v.levelOf(p.Code), f.Count)
 	if c.Status == disclosure.Hidden {
@@ -189,6 +158,9 @@ func (v *view) differsFromBooks(i indicator.Indicator, p indicator.Place, m repo
 		return false
 	}
 	books := i.Of(v.sum(p, m))
+	if i.PerYear && !v.rate(i, p, m).ExceedsBooks { // the two take the mean population in different ways
+		f.Of = books.Of
+	}
 	return f.Count != books.Count || f.Of != books.Of || i.Code == ratioFall && f.Value != books.Value
 }
 
@@ -200,7 +172,7 @@ func (v *view) compareOfficial(i indicator.Indicator, p indicator.Place, other r
 	for _, m := range []report.Months{v.months, other} {
 		f, ok := v.official(i, p, m)
 		anyOfficial = anyOfficial || ok
-		if !ok && reports.IsRatio(i) { // the books stand for a report that agrees with them
+		if !ok && rates.Allows(i) { // the books stand for a report that agrees with them
 			r := v.reportOf(p, m)
 			f = i.Of(v.sum(p, m))
 			ok = r != nil && !exceedsBooks(r)
@@ -219,13 +191,16 @@ func (v *view) booksArePart() bool { return exceedsBooks(v.reportOf(v.place, v.m
 // booksOnly reports whether i counts only p's books, although p's report covers more.
 func (v *view) booksOnly(i indicator.Indicator, p indicator.Place) bool {
 	_, ok := v.official(i, p, v.months)
+	if rates.Allows(i) {
+		ok = v.rate(i, p, v.months).ExceedsBooks
+	}
 	return !ok && exceedsBooks(v.reportOf(p, v.months))
 }
 
-// markBooksOnly labels c, the cell of i for p, if its count would be mistaken for the report's total.
-func (v *view) markBooksOnly(c *cell, i indicator.Indicator, p indicator.Place) {
-	if c.number && report.TotalLines[i.Code] != "" && v.booksOnly(i, p) {
-		c.Below = strings.TrimSpace(v.Text("atlas.key_books_only") + " " + c.Below)
+// markCoverage says below c, the cell of i for p, what it covers if it would be mistaken for the report's figure.
+func (v *view) markCoverage(c *cell, i indicator.Indicator, p indicator.Place) {
+	if c.number {
+		c.Below = strings.TrimSpace(v.coverageOf(i, p) + " " + c.Below)
 	}
 }
 
@@ -260,7 +235,7 @@ func (v *view) booksWarning() string {
 		return ""
 	case v.path == measuresPath && v.booksArePart(), v.booksOnly(v.selected, v.place):
 		return v.Text("atlas.trend_books_only")
-	case report.TotalLines[v.selected.Code] != "":
+	case report.TotalLines[v.selected.Code] != "", v.minor(v.selected, v.place):
 		return v.rangeNote()
 	}
 	return ""
@@ -279,6 +254,9 @@ func (v *view) basisNotes() []string {
 		return []string{v.Text("atlas.basis", "basis", basis)}
 	}
 	notes := []string{v.Text("atlas.basis_report", "names", strings.Join(names, ", "), "basis", basis)}
+	if rate := v.rate(named("birth_rate"), v.place, v.months); rate.ExceedsBooks && rate.Known {
+		notes = append(notes, v.Text("atlas.rate_basis", "n", rate.Parts))
+	}
 	if share := v.booksShare(); share != "" {
 		notes = append(notes, share)
 	}

@@ -13,7 +13,9 @@ import (
 	"tramxa/replication/docstore"
 	"tramxa/replication/province/paper"
 	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
+	"tramxa/replication/province/yearplan"
 )
 
 // A commune with a book and one on paper make one total at the hub and at the nation (issue 72).
@@ -35,12 +37,14 @@ func TestPagesHaveTheTotalsOfTheReport(t *testing.T) {
 	for name, o := range map[string]fixture{"hub": hub, "nation": nation} {
 		t.Run(name, func(t *testing.T) {
 			o.get(t, "/thong-ke?ky=2026", "<b>932</b>", "<b>72</b>", "dân số 32/932, sinh 12/72", "Có 1 xã, phường báo cáo giấy", "Chỉ tính từ sổ")
-			o.get(t, "/thong-ke/bang?ky=2026&chi-so=birth_rate", "12 / 13") // half a year of 26 persons on average
-			o.get(t, "/ban-do?ky=2026&chi-so=birth_rate", "⚠ Chỉ tính từ sổ, không kể báo cáo giấy")
+			o.get(t, "/thong-ke?ky=2026", "<b>77,3</b>", "Sổ chưa có nửa dân số") // the birth rate replaces total fertility
+			o.get(t, "/thong-ke/bang?ky=2026&chi-so=birth_rate", "72 / 932")
+			o.get(t, "/ban-do?ky=2026&chi-so=fertility", "⚠ Chỉ tính từ sổ, không kể báo cáo giấy")
 			o.get(t, "/thong-ke?ky=2026-02..2026-12", "<b>12</b>", `compared soft">Chỉ tính từ sổ.`, "Xem số báo cáo")
 			o.get(t, "/thong-ke/bang?ky=2026-02..2026-12&chi-so=births", "⚠ Chỉ tính từ sổ. Xem số báo cáo")
 			o.get(t, "/thong-ke?ky=2026-01..2026-09", "<b>18</b>", "sinh 6/18") // two carried quarters and one in the book
-			o.get(t, "/nien-giam?ky=2026", "Số trẻ sinh là 72 trẻ", "sinh 10/72")
+			{ s := o.get(t, "/nien-giam?ky=2026"); i := strings.Index(s, "uất sinh thô là"); t.Log(s[i-100:i+200]) } //DBG
+			o.get(t, "/nien-giam?ky=2026", "Số trẻ sinh là 72 trẻ", "sinh 10/72", "Tỷ suất sinh thô là 77,3‰")
 		})
 	}
 	for _, measure := range []string{"deaths", "population"} { // summaries of nine months have only the monthly form
@@ -103,7 +107,7 @@ func TestHubWithOnlyPaper(t *testing.T) {
 		must(0, docstore.Write(t.Context(), w.Hub, paper.Report{Commune: w.Places[n].Code(), From: year.From, To: year.To, Layout: "03-DSX/2026", Totals: totals}.Edit()))
 	}
 	o := newFixture(t, w)
-	page := o.get(t, "/thong-ke?ky=2026", "<b>110,4</b>", "12,3", "Có nơi báo chưa đủ") // the second form lacks boys and girls
+	page := o.get(t, "/thong-ke?ky=2026", "<b>110,4</b>", "12,3", "Tính trên 1/2 nơi") // the second form lacks boys and girls
 	for _, text := range []string{"Trừ trùng, còn", "Đã báo cáo <b>"} {
 		if strings.Contains(page, text) {
 			t.Errorf("got %q, want no such line", text)
@@ -152,4 +156,22 @@ func TestFallFollowsTheReports(t *testing.T) {
 	if page := o.get(t, table+"2027-02", "17,0"); strings.Contains(page, ">13,5") {
 		t.Error("February: got a fall of 13.5 from one commune to two, want none")
 	}
+}
+
+// Two communes on paper have 500 births each, and screen 350 and 250 newborns. Both miss the goal of 90%.
+func TestPagesUseTheYearlyPlan(t *testing.T) {
+	year := must(report.ParseMonths("2026"))
+	w := provincetest.Empty(t, 2, year.To.Next())
+	for code, screened := range map[string]int{"99001": 350, "99002": 250} {
+		must(0, docstore.Write(t.Context(), w.Hub, paper.Report{Commune: code, From: year.From, To: year.To, Layout: "03-DSX/2026",
+			Totals: map[string]int{"births": 500, "end": 40000, "persons(health_checked, what 2, tested 5-9)": screened}}.Edit()))
+	}
+	o := newFixture(t, w)
+	const scorecard = "/thong-ke/xep-hang?ky=2026&chi-so=newborn_screening"
+	o.get(t, scorecard, `"missed">70,0`, `"missed">50,0`)
+	must(0, yearplan.Set(t.Context(), w.Hub, staff.AtConsole, 2026, map[string]string{"births": "1250", "birth_rate": "12,5", "newborn_screening": "62,5"}))
+	o.get(t, scorecard, `"met">70,0`, `"missed">50,0`, "kế hoạch năm 2026")
+	o.get(t, "/thong-ke?ky=2026", "kế hoạch 62,5%", "<td>1.000</td><td>1.250</td><td>80,0</td>", "<td>12,5</td><td>12,5</td><td>100,0</td>",
+		"<td>60,0</td><td>62,5</td><td>96,0</td>")
+	o.get(t, "/nien-giam?ky=2026", "Kế hoạch năm 2026 của tỉnh là 62,5%.")
 }

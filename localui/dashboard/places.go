@@ -71,12 +71,12 @@ func (v *view) ranking() panel {
 func (v *view) parts() panel {
 	i := v.selected
 	other := cmp.Or(v.compared, v.yearBefore())
-	p := panel{Title: v.heading(i), Note: i.Formula.In(v.Lang) + ". " + v.Text("atlas.reading"),
+	p := panel{Title: v.heading(i), Note: v.formula(i) + ". " + v.Text("atlas.reading"),
 		Heads: []string{v.Text("atlas.place"), v.period(v.months), v.Text("atlas.counts"), v.Text("atlas.interval")}}
 	var before []comparison
 	for _, s := range append(v.ranked(i, []indicator.Place{v.named(v.land.Place)}), v.ranked(i, v.land.Parts)...) {
 		row := append([]cell{v.placeCell(s.Place)}, v.detailed(i, s.Figure)...)
-		v.markBooksOnly(&row[1], i, s.Place)
+		v.markCoverage(&row[1], i, s.Place)
 		if i.Code == "elderly_check" && s.Known && v.exact() {
 			if unchecked := int(s.Figure.Of) - s.Count; unchecked > 0 {
 				row[2].Below = v.Num(unchecked) + " " + v.Text("atlas.concern_elderly")

@@ -84,10 +84,15 @@ func (v *view) methods() panel {
 	p := panel{Title: v.Text("atlas.methods"), Note: v.Text("atlas.methods_note", "n", couples.Text), Links: v.viewLinks("modern_method"),
 		Heads: append(v.texts("atlas.methods", "atlas.couples"), "%"), plotted: 1, bars: true}
 	switch f := v.current(named("any_method")); {
+	case couples.number && couples.value == 0 && v.booksArePart():
+		return panel{Title: p.Title, Sentences: v.texts("atlas.methods_unrecorded")}
 	case !f.Known && f.Unrecorded > 0:
 		return panel{Title: p.Title, Sentences: v.texts("atlas.methods_unrecorded")}
 	case f.Unrecorded > 0:
 		p.Note += " " + v.Text("atlas.methods_left_out", "n", f.Unrecorded)
+	}
+	if v.booksArePart() {
+		p.Note += " " + v.Text("atlas.trend_books_only")
 	}
 	var bars []chart.Bar
 	for n := range indicator.Methods {
@@ -119,7 +124,7 @@ func (v *view) checks() panel {
 	add := func(name string, value cell, goal float64, counts cell) {
 		var target cell
 		if goal > 0 {
-			target = v.cell(goal, 0)
+			target = v.cell(goal, decimalsOf(goal))
 		}
 		bars = append(bars, chart.Bar{Name: name, Text: value.Text, Value: value.value, Goal: goal})
 		p.Rows = append(p.Rows, []cell{{Text: name}, value, target, counts})
@@ -127,7 +132,14 @@ func (v *view) checks() panel {
 	for _, code := range checkCodes {
 		i := named(code)
 		row := v.detailed(i, v.current(i))
-		add(i.Name.In(v.Lang), row[0], i.Goal, row[1])
+		name, goal := i.Name.In(v.Lang), v.goal(i)
+		if row[0].number && v.booksOnly(i, v.place) {
+			name = v.Text("atlas.of_books", "name", name)
+		}
+		add(name, row[0], goal.value, row[1])
+		if goal.planned {
+			p.Note = v.Text("atlas.plan_note", "year", v.end().Year())
+		}
 	}
 	for check := range checkCodes {
 		t := v.progress(v.place, check)

@@ -13,7 +13,10 @@ var scorecardCodes = []string{"population", "birth_rate", "sex_ratio_at_birth", 
 // rankable reports whether f, the figure of p for indicator i, may be ranked. A commune must have reported
 // all selected months, and closed them for a rate. Some of a province's books are always late, so it may lack a tenth of them.
 func (v *view) rankable(i indicator.Indicator, p indicator.Place, f indicator.Figure) bool {
-	if _, ok := v.official(i, p, v.months); ok && exceedsBooks(v.reportOf(p, v.months)) {
+	if v.minor(i, p) {
+		return false
+	}
+	if _, ok := v.official(i, p, v.months); ok && (exceedsBooks(v.reportOf(p, v.months)) || v.cover.OnPaper(p.Code)) {
 		return f.Known && !f.Partial
 	}
 	if !v.land.Level.OfProvinces() {
@@ -50,19 +53,20 @@ func (v *view) scorecardPage() *document {
 		}
 	}
 	table := panel{Title: v.Text("atlas.ranked_by", "name", v.inSentence(v.selected)), Finding: v.spreadFinding(v.selected), Scorecard: true,
-		Note:  v.Text("atlas.rank_note") + " " + v.Text("atlas.unranked") + " " + v.Text("atlas.goal_marks") + " " + v.legend(),
+		Note:  v.Text("atlas.rank_note") + " " + v.Text("atlas.unranked") + " " + v.goalLegend(columns) + " " + v.legend(),
 		Heads: v.texts("atlas.place", "atlas.rank"), Sorts: []string{"", ""}}
 	for _, i := range columns {
 		table.Heads, table.Sorts = append(table.Heads, v.heading(i)), append(table.Sorts, v.href(rankingPath, "chi-so", i.Code))
 	}
+	comparisons := v.comparisons(columns)
 	add := func(p indicator.Place, rank cell) {
 		row := []cell{v.placeCell(p), rank}
 		for _, i := range columns {
 			f := v.of(i, p, v.months)
 			c := v.figure(i, f)
-			v.markBooksOnly(&c, i, p)
+			v.markCoverage(&c, i, p)
 			if v.rankable(i, p, f) {
-				c.Mark = goalMark(i, f)
+				c.Mark = v.goalMark(i, f, comparisons)
 			}
 			row = append(row, c)
 		}
@@ -90,16 +94,4 @@ func (v *view) scorecardPage() *document {
 	d := v.indicatorPage(table)
 	d.Title = v.Text("atlas.ranking")
 	return d
-}
-
-// goalMark returns "met" or "missed" if the whole confidence interval of f is on one side of the goal of i.
-func goalMark(i indicator.Indicator, f indicator.Figure) string {
-	above, below := f.Low >= i.Goal, f.High < i.Goal
-	switch {
-	case i.Goal == 0 || fewCases(i, f) || above == below:
-		return ""
-	case above == i.Health: // the other goals are upper limits
-		return "met"
-	}
-	return "missed"
 }

@@ -35,9 +35,17 @@ type delta struct {
 func (v *view) addTiles(d *document) {
 	narrowed := false
 	for _, code := range []string{"population", "births", "deaths", "fertility", "sex_ratio_at_birth", "ageing_index"} {
-		i := named(code)
+		i := v.headline(code)
 		f := v.current(i)
-		t := tile{link: link{Label: v.shortLabel(i), Href: v.href(chartPath, "chi-so", code)}, Value: v.figure(i, f).Text, Hint: v.heading(i), Trend: v.sparkline(i)}
+		t := tile{link: link{Label: v.shortLabel(i), Href: v.href(chartPath, "chi-so", i.Code)}, Value: v.figure(i, f).Text, Hint: v.heading(i)}
+		if v.minor(i, v.place) {
+			t.Value, t.Note = dash, v.Text("atlas.key_few_books")
+			d.Tiles = append(d.Tiles, t)
+			continue
+		}
+		if !v.fewBooks(v.place) {
+			t.Trend = v.sparkline(i)
+		}
 		if f.Known && (code == "fertility" || code == "ageing_index") {
 			t.Unit = i.Unit.In(v.Lang)
 		}
@@ -51,8 +59,8 @@ func (v *view) addTiles(d *document) {
 		} else if f.Known && f.Small {
 			t.Note = "* " + v.Text("atlas.key_small")
 		}
-		if f.Known && v.booksOnly(i, v.place) {
-			t.Note = strings.TrimSpace(v.Text("atlas.key_books_only") + " " + t.Note)
+		if note := v.coverageOf(i, v.place); f.Known && note != "" {
+			t.Note = strings.TrimSpace(note + " " + t.Note)
 		} else if f.Known && v.lacksRow(i) {
 			t.Note = strings.TrimSpace(v.Text("atlas.key_incomplete") + " " + t.Note)
 		}
@@ -66,6 +74,18 @@ func (v *view) addTiles(d *document) {
 	} else if v.rangeNote() != "" { // the first screen has no room for the whole note
 		d.Compared = strings.TrimSpace(v.Text("atlas.key_books_only") + ". " + d.Compared)
 	}
+}
+
+// substitutes holds, for the tiles that need persons, an indicator that the rows of a report allow.
+var substitutes = map[string]string{"fertility": "birth_rate", "ageing_index": "elderly_share"}
+
+// headline returns the indicator for the tile of code.
+func (v *view) headline(code string) indicator.Indicator {
+	other, ok := substitutes[code]
+	if ok && v.minor(named(code), v.place) && !v.minor(named(other), v.place) {
+		return named(other)
+	}
+	return named(code)
 }
 
 // yearChange compares i with the year before, and reports whether the change may stand beside the value. Both

@@ -111,8 +111,13 @@ func (v *view) trend(i indicator.Indicator, months int) panel {
 		}
 		c.Lines = append(c.Lines, v.line(name, chart.Grey, i, whole, windows))
 	}
-	if i.Goal > 0 {
-		c.Lines = append(c.Lines, chart.Line{Name: v.Text("atlas.goal"), Colour: chart.Vermilion, Dashed: true, Values: slices.Repeat([]float64{i.Goal}, len(windows))})
+	level := func(name string, value float64) {
+		c.Lines = append(c.Lines, chart.Line{Name: name, Colour: chart.Vermilion, Dashed: true, Values: slices.Repeat([]float64{value}, len(windows))})
+	}
+	if target := v.planned(i); target > 0 {
+		level(v.Text("atlas.plan", "year", v.end().Year()), target)
+	} else if i.Goal > 0 {
+		level(v.Text("atlas.goal"), i.Goal)
 	}
 	for _, m := range windows {
 		f := v.of(i, course.Place, m)

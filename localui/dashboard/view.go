@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
+	"tramxa/localui/rates"
 )
 
 // view holds the parameters and language of one request. An invalid parameter is reported in
@@ -39,6 +40,8 @@ type view struct {
 	selected indicator.Indicator
 	sums     map[sumKey]*indicator.Sum
 	reports  map[report.Months]map[string]*report.Report
+	rates    *rates.Territory
+	plan     []Target // of the year in which the selected months end
 	rule     disclosure.Rule
 	err      error // of reading more data for a page
 }
@@ -94,6 +97,7 @@ func (v *view) build(land Data, build func(*view) *document) (*document, error) 
 	v.land = land
 	v.sums = make(map[sumKey]*indicator.Sum)
 	v.reports = make(map[report.Months]map[string]*report.Report)
+	v.rates = &rates.Territory{Today: land.Today, Parts: v.partsOf, Books: v.booksOf}
 	if v.wholeOnly() {
 		v.query.Del("noi")
 	}
@@ -121,7 +125,7 @@ func (v *view) build(land Data, build func(*view) *document) (*document, error) 
 		}
 	}
 	v.fileName = v.place.Name
-	if err := v.readCoverage(); err != nil {
+	if err := cmp.Or(v.readCoverage(), v.readPlan()); err != nil {
 		return nil, err
 	}
 	v.applyDisclosure()

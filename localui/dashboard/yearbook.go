@@ -110,7 +110,14 @@ func (v *view) chapter(key string, places []cell, codes []string, drawings ...pa
 	for n, code := range codes {
 		i := named(code)
 		for row, f := range append([]indicator.Figure{v.of(i, v.land.Place, v.months)}, columns[n]...) {
-			table.Rows[row] = append(table.Rows[row], v.figure(i, f))
+			c, place := v.figure(i, f), v.land.Place
+			if row > 0 {
+				place = v.land.Parts[row-1]
+			}
+			if v.minor(i, place) {
+				v.markCoverage(&c, i, place)
+			}
+			table.Rows[row] = append(table.Rows[row], c)
 		}
 	}
 	return append(panels, table)
@@ -132,7 +139,13 @@ func (v *view) ofParts(i indicator.Indicator) []indicator.Figure {
 // parts is the result of ofParts.
 func (v *view) describe(i indicator.Indicator, parts []indicator.Figure) string {
 	f := v.current(i)
+	if v.minor(i, v.place) {
+		return v.Text("atlas.say_books", "name", v.inSentence(i), "value", v.amount(i, f.Value))
+	}
 	said := []string{v.Text("atlas.say_is", "name", i.Name.In(v.Lang), "value", v.amount(i, f.Value)) + v.change(i, f, v.earlier(i, v.place)) + "."}
+	if note := v.coverageOf(i, v.place); note != "" {
+		said = append(said, note+".")
+	}
 	if c := v.compare(i, v.place, v.yearBefore()); c.narrowed && c.now.Known {
 		said = append(said, v.Text("atlas.say_same_books", "value", v.amount(i, c.now.Value))+v.change(i, c.now, c.then)+".")
 	}
@@ -144,6 +157,9 @@ func (v *view) describe(i indicator.Indicator, parts []indicator.Figure) string 
 	}
 	if f.Small && f.High > f.Low {
 		said = append(said, v.Text("atlas.say_small", "low", v.Decimal(f.Low, i.Decimals), "high", v.Decimal(f.High, i.Decimals)))
+	}
+	if target := v.planned(i); target > 0 {
+		said = append(said, v.Text("atlas.say_plan", "year", v.end().Year(), "goal", v.amount(i, target)))
 	}
 	if i.Goal > 0 {
 		key := "atlas.say_goal"
@@ -161,7 +177,8 @@ func (v *view) extremes(i indicator.Indicator, parts []indicator.Figure) string 
 	if v.place.Code != "" || v.partial {
 		return ""
 	}
-	lacksData := v.booksArePart() && report.TotalLines[i.Code] == "" // only the books give i
+	rate := v.rate(i, v.place, v.months)
+	lacksData := v.booksArePart() && report.TotalLines[i.Code] == "" && (!rate.ExceedsBooks || rate.Partial)
 	if lacksData || slices.ContainsFunc(parts, func(f indicator.Figure) bool { return f.Hidden }) {
 		return ""
 	}

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"tramxa/localui"
+	"tramxa/localui/dashboard"
 	"tramxa/replication/province/yearplan"
 )
 
@@ -53,4 +54,20 @@ func (h *hubPages) yearPlan(w http.ResponseWriter, r *http.Request, v *localui.V
 		}
 	}
 	return h.Show(w, v, status, "year-plan", v.Text("yearplan.title"), b)
+}
+
+// targetsOf returns the dashboard.Data.Plan for read, which may be nil.
+func targetsOf(read func(year int) (yearplan.Plan, error)) func(int) ([]dashboard.Target, error) {
+	if read == nil {
+		return nil
+	}
+	return func(year int) (list []dashboard.Target, err error) {
+		plan, err := read(year)
+		for _, i := range yearplan.Items {
+			if target := plan.Targets[i.Code]; target > 0 {
+				list = append(list, dashboard.Target{Code: i.Code, Row: i.Row, Name: i.Name, Unit: i.Unit, Value: target})
+			}
+		}
+		return list, err
+	}
 }

@@ -1,6 +1,7 @@
 package narrative
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -70,10 +71,42 @@ func (p *period) partsTable() document.Annex {
 	}
 	t.Rows = append(t.Rows, document.Row{Cells: figures(p.known, "", "Tổng số", ""), Bold: true})
 	body := []document.Block{t, document.Note(legend + " " + cover.States.Level.InnerMoves().Vi)}
+	if cover.States.Level.OfProvinces() {
+		body = append(body, p.ratesTable()...)
+	}
 	if len(absent) > 0 {
 		body = append(body, document.Paragraph(fmt.Sprintf("%d %s chưa có số liệu: %s.", len(absent), p.parts, strings.Join(absent, ", "))))
 	}
 	return document.Annex{Title: "Số liệu của từng " + p.parts, Body: body}
+}
+
+// ratesTable returns the main rates of each part, with a note.
+func (p *period) ratesTable() []document.Block {
+	t := &document.Table{Columns: []document.Column{centered("STT", 11), text(reports.Upper(p.parts), 44)}}
+	var items []yearplan.Item
+	for _, code := range []string{"birth_rate", "sex_ratio_at_birth", "third_births", "prenatal_screening", "newborn_screening"} {
+		item := itemOf(code)
+		items = append(items, item)
+		t.Columns = append(t.Columns, number(item.Name.Vi+" ("+item.Unit.Vi+")", 22))
+	}
+	figures := func(code string, cells ...string) []string {
+		for _, item := range items {
+			switch f := p.rates.Of(indicatorOf(item), code, p.query.Months); {
+			case !f.Known || f.Minor:
+				cells = append(cells, "–")
+			case f.Partial || f.Small:
+				cells = append(cells, "*"+digits(item, f.Value))
+			default:
+				cells = append(cells, digits(item, f.Value))
+			}
+		}
+		return cells
+	}
+	for n, l := range p.known {
+		t.Add(figures(l.Code, strconv.Itoa(n+1), l.Title())...)
+	}
+	t.Rows = append(t.Rows, document.Row{Cells: figures("", "", "Mức chung"), Bold: true})
+	return []document.Block{t, document.Note("Dấu –: chưa tính được. Dấu *: còn thiếu số liệu hoặc ít trường hợp.")}
 }
 
 // stateOf says how complete a line is, and whether it has paper reports.
@@ -95,18 +128,21 @@ func (p *period) stateOf(l submissions.Line) string {
 // definitions returns the annex that defines each rate as the dashboard does.
 func (p *period) definitions() document.Annex {
 	t := &document.Table{Columns: []document.Column{text("Chỉ số", 60), text("Cách tính", 105)}}
-	for _, item := range yearplan.Items {
-		if item.Row == "" {
-			t.Add(item.Name.Vi, indicatorOf(item).Formula.Vi)
+	for _, s := range sections {
+		for _, code := range slices.Concat(s.main, s.more) {
+			if item := itemOf(code); item.Row == "" {
+				t.Add(item.Name.Vi, cmp.Or(p.figure(item).RowFormula().Vi, indicatorOf(item).Formula.Vi))
+			}
 		}
 	}
 	c := p.sum.Cover
 	return document.Annex{Title: "Cách tính các chỉ số", Body: []document.Block{t,
 		document.Note(fmt.Sprintf("Các tổng số dùng địa giới ngày %s, tính %s.", c.Borders.Vi(), c.Basis.Label().Vi)),
-		document.Note("Tỷ số giới tính khi sinh, tỷ lệ người cao tuổi và tỷ lệ dùng biện pháp hiện đại tính theo báo cáo của kỳ, gồm cả báo cáo giấy và số chuyển sang, " +
-			"ở những nơi có cả tử số và mẫu số. Các chỉ số khác chỉ tính từ sổ điện tử hiện nay; tỷ suất chỉ tính những tháng đã chốt sổ. " +
-			"Phụ lục I đếm người được khám, sàng lọc trong kỳ, nên có thể khác tử số của các tỷ lệ."),
+		document.Note("Tổng tỷ suất sinh và chỉ số già hóa cần đến sổ điện tử. Các chỉ số khác tính theo báo cáo của kỳ, gồm cả báo cáo giấy và số chuyển sang, " +
+			"ở những nơi và những tháng có cả tử số và mẫu số; biểu thiếu dòng thì lấy từ sổ. " +
+			"Dân số trung bình là trung bình của đầu kỳ và cuối kỳ; chỉ biết một số thì lấy số ấy. Biểu tháng dùng dân số của báo cáo quý, năm gần nhất."),
 		document.Note("Mức tăng, giảm so cùng những nơi và những tháng của hai năm; chỉ số có ít trường hợp thì không so. " +
-			"Một nơi cao hoặc thấp hơn “rõ rệt” khi cả khoảng tin cậy 95% nằm về một phía của mức so sánh."),
+			"Một nơi cao hoặc thấp hơn “rõ rệt” khi chênh lệch với các nơi còn lại khó có thể do ngẫu nhiên: " +
+			"mức 5%, chia đều cho mọi phép so sánh của báo cáo (phương pháp Bonferroni)."),
 	}}
 }

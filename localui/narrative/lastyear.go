@@ -9,6 +9,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
+	"tramxa/localui/rates"
 	"tramxa/localui/reports"
 	"tramxa/replication/province/submissions"
 	"tramxa/replication/province/yearplan"
@@ -71,27 +72,16 @@ func changeBase(item yearplan.Item, now, then float64) string {
 	return " (" + amount(item, now) + " so với " + amount(item, then) + ")"
 }
 
-// matchedRatios returns a ratio in both years, over the parts that have it in both.
-func (p *period) matchedRatios(i indicator.Indicator) (now, then indicator.Figure) {
-	var a, b lines
-	for n := range p.now {
-		if !reports.RatioOf(i, p.now[n].Report, p.then[n].Report).Partial {
-			a, b = append(a, p.now[n]), append(b, p.then[n])
-		}
-	}
-	return a.ratio(i).Figure, b.ratio(i).Figure
-}
-
 // rateChange describes the change of the rate f over the same places and months. It returns "" if they have too few cases.
-func (p *period) rateChange(item yearplan.Item, f indicator.Figure) string {
+func (p *period) rateChange(item yearplan.Item, f rates.Figure) string {
 	i := indicatorOf(item)
 	m, before := p.compared, reports.YearBefore(p.compared)
 	placeNow, placeThen := p.place.For(i).Matched(m.From, m.To, before.From, before.To)
 	now, then := i.Of(placeNow.Sum(m.From, m.To)), i.Of(placeThen.Sum(before.From, before.To))
 	// Either year's report may have paper, or differ from its books after a correction.
-	reportNow, reportThen := p.matchedRatios(i)
-	if reportNow.Known && reportThen.Known || p.known.ratio(i).ExceedsBooks {
-		now, then = reportNow, reportThen
+	reportNow, reportThen := p.matched.Compare(i, "", m, before)
+	if reportNow.Known && reportThen.Known || f.ExceedsBooks {
+		now, then = reportNow.Figure, reportThen.Figure
 	}
 	if !now.Known || !then.Known || now.Small || then.Small {
 		return ""

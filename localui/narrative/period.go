@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui/printout/document"
+	"tramxa/localui/rates"
 	"tramxa/localui/reports"
 	"tramxa/replication/province/figures"
 	"tramxa/replication/province/submissions"
@@ -30,12 +31,15 @@ type period struct {
 	known  lines  // the lines of sum that have figures
 	parts  string // the noun for the lines, such as "xã, phường"
 
-	place     indicator.Place           // the books of the lines
-	books     *indicator.Sum            // their totals in the period
-	partBooks map[string]*indicator.Sum // the same for each line, by code
+	place     indicator.Place // the books of the lines
+	sums      map[booksKey]*indicator.Sum
+	rates     *rates.Territory
+	standings map[string][]standing // by the indicator's code
+	err       error                 // of reading another period for a rate
 
-	compared  report.Months // the months that are compared with the year before
-	now, then lines         // the parts that are complete in both years, in the same order
+	compared  report.Months    // the months that are compared with the year before
+	now, then lines            // the parts that are complete in both years, in the same order
+	matched   *rates.Territory // of those parts
 
 	plan         yearplan.Plan // zero if the territory cannot have one
 	sinceJanuary lines         // set if plan has targets
@@ -58,29 +62,30 @@ func Period(ctx context.Context, source submissions.Source, q submissions.Query,
 	}
 	p.draft, p.parts = newDraft(office, p.region.Name, reports.Subject(q.Months)), p.sum.Cover.States.Level.Parts().Vi
 	p.known = withFigures(p.sum.Lines)
-	p.sumBooks()
+	p.findBooks()
 	if err := cmp.Or(p.readLastYear(ctx), p.readPlan(ctx)); err != nil {
 		return nil, err
 	}
+	p.rates = p.territory(ctx, map[report.Months]lines{q.Months: p.sum.Lines})
+	p.matched = p.territory(ctx, map[report.Months]lines{p.compared: p.now, reports.YearBefore(p.compared): p.then})
+	p.judge()
 	if len(p.sum.Cover.Lacking()) > 0 {
 		p.Remark = reports.Provisional
 	}
 	p.scope()
 	p.results()
 	p.Annexes = []document.Annex{p.formTable(), p.partsTable(), p.definitions()}
+	if p.err != nil {
+		return nil, p.err
+	}
 	return p.finish(), nil
 }
 
-// sumBooks adds up the books from which the rates come.
-func (p *period) sumBooks() {
-	m, places := p.query.Months, p.places(p.sum.Lines)
-	p.place = p.region.Place
+// findBooks selects the books of the lines.
+func (p *period) findBooks() {
+	p.place, p.sums = p.region.Place, make(map[booksKey]*indicator.Sum)
 	if len(p.query.Communes) > 0 {
-		p.place = indicator.Merge(places...)
-	}
-	p.books, p.partBooks = p.place.Sum(m.From, m.To), make(map[string]*indicator.Sum)
-	for _, part := range places {
-		p.partBooks[part.Code] = part.Sum(m.From, m.To)
+		p.place = indicator.Merge(p.places(p.sum.Lines)...)
 	}
 }
 

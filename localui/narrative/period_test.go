@@ -98,7 +98,9 @@ func TestYearWithCommunesOnPaper(t *testing.T) {
 	documenttest.Holds(t, textOf(t, w, year), "có 3/3 xã, phường đủ số liệu; tổng số đã gồm 2 xã, phường báo cáo giấy.", "!tạm tính", "!chưa tham gia",
 		"Số trẻ sinh là 50 trẻ; tăng 6 trẻ (25,0%) so với cùng kỳ năm trước ở 1 xã, phường so sánh được (30 trẻ so với 24 trẻ); bằng 50,0% kế hoạch năm",
 		"Dân số là 3.052 người.", "Số người chết là 9 người (số liệu của 2 xã, phường).", "2 xã, phường để trống một số chỉ tiêu",
-		"3,00 con/phụ nữ (ở những nơi có sổ", "tính trên 12/50 trẻ sinh",
+		"!Tổng tỷ suất sinh là", "(52 người, chưa đại diện cho số chung), tổng tỷ suất sinh là 3,00 con/phụ nữ.",
+		"Tỷ suất sinh thô là 16,4‰ (tính trên 3 xã, phường)", // 50 ÷ (46 + 2,000 + 1,000)
+
 		"Xã Giấy 1 | báo cáo giấy | 1.000 | 8 | – |")
 	documenttest.Holds(t, textOf(t, w, year, "99002"), "Số trẻ sinh là 30 trẻ; tăng 6 trẻ (25,0%) so với cùng kỳ năm trước.", "!kế hoạch năm", "!Tổng tỷ suất sinh là")
 }
@@ -118,8 +120,8 @@ func TestQuarterOnPaper(t *testing.T) {
 	}
 	must(t, yearplan.Set(t.Context(), w.Hub, staff.AtConsole, 2026, map[string]string{"births": "1000"}))
 	documenttest.Holds(t, textOf(t, w, quarter),
-		"Số con thứ 3 trở lên trên số trẻ sinh cao hơn rõ rệt so với mức chung: Xã Giấy 1 (45/100).",
-		"sàng lọc sơ sinh trên số trẻ sinh thấp hơn rõ rệt so với mức chung: Xã Giấy 1 (20/100).",
+		"thứ ba trở lên là 24,6% (tính trên 3 xã, phường). Cao hơn rõ rệt so với mức chung: Xã Giấy 1 (45,0%).", // 50 ÷ 203
+		"sàng lọc sơ sinh là 62,0% (tính trên 2 xã, phường", "Thấp hơn rõ rệt so với mức chung: Xã Giấy 1 (20,0%).",
 		"tính từ đầu năm là 306 trẻ, bằng 30,6% kế hoạch năm (1.000 trẻ), nhưng số liệu từ đầu năm còn thiếu.")
 }
 

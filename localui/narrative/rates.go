@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/reporting/indicator"
-	"tramxa/appliance/reporting/report"
+	"tramxa/localui/rates"
 	"tramxa/localui/reports"
 	"tramxa/replication/province/yearplan"
 )
@@ -41,41 +41,75 @@ func indicatorOf(item yearplan.Item) indicator.Indicator {
 	return i
 }
 
+// itemOf returns the item with the given code, or else an item for the indicator, which cannot have a target.
+func itemOf(code string) yearplan.Item {
+	if item, ok := yearplan.ByCode(code); ok {
+		return item
+	}
+	i, _ := indicator.ByCode(code)
+	return yearplan.Item{Code: code, Name: i.Name, Unit: i.Unit, Decimals: i.Decimals}
+}
+
 // isCeiling reports whether the item should stay below its target.
 func isCeiling(item yearplan.Item) bool { return item.Code == "sex_ratio_at_birth" }
 
-// rate is mainFigure for an indicator.
+// figure returns the value of an item that is no row, for all lines.
+func (p *period) figure(item yearplan.Item) rates.Figure {
+	return p.rates.Of(indicatorOf(item), "", p.query.Months)
+}
+
+// rate is mainFigure for an indicator. It also returns "" for a figure of only a few books.
 func (p *period) rate(item yearplan.Item) string {
-	i := indicatorOf(item)
-	f := p.figureOf(i, p.known, p.books)
-	if !f.Known {
+	f := p.figure(item)
+	if !f.Known || f.Minor {
 		return ""
 	}
 	clauses := []string{item.Name.Vi + " là " + amount(item, f.Value) + p.rateRemark(item, f), p.rateChange(item, f)}
 	if p.plan.Targets[item.Code] > 0 {
-		m := p.yearToDate()
-		if reached := p.figureOf(i, p.sinceJanuary, p.place.Sum(m.From, m.To)); reached.Known {
+		if reached := p.rates.Of(indicatorOf(item), "", p.yearToDate()); reached.Known && !reached.Minor {
 			clauses = append(clauses, p.planShare(item, f.Value, reached.Value))
 		}
 	}
-	if r := p.known.ratio(i); !p.fewBooks() || 2*r.Parts >= len(p.known) {
-		clauses = append(clauses, goalClause(item, f))
+	if !f.ExceedsBooks || 2*f.Parts >= f.Reporting {
+		clauses = append(clauses, goalClause(item, f.Figure))
 	}
-	return sentence("", clauses) + " " + p.laggards(item, f)
+	return sentence("", clauses) + " " + p.highest(item) + " " + p.laggards(item, f.Value)
 }
 
-// rateRemark says what limits f, the value of an item.
-func (p *period) rateRemark(item yearplan.Item, f indicator.Figure) string {
-	var remarks []string
-	ratio := p.known.ratio(indicatorOf(item))
-	if n, all := f.Count+int(f.Of), p.known.row("births").Value; item.Code == "sex_ratio_at_birth" && n < all {
-		remarks = append(remarks, "tính trên "+num(n)+"/"+num(all)+" trẻ sinh")
-	} else if ratio.ExceedsBooks && ratio.Parts < len(p.known) {
-		remarks = append(remarks, "tính trên "+num(ratio.Parts)+" "+p.parts)
-	} else if !ratio.ExceedsBooks && p.fewBooks() {
-		remarks = append(remarks, "ở những nơi có sổ")
+// bookClause returns the value of an item if it is only that of a few books, or else "".
+func (p *period) bookClause(item yearplan.Item) string {
+	if item.Row != "" {
+		return ""
 	}
-	if f.Unrecorded > 0 {
+	if f := p.figure(item); f.Known && f.Minor {
+		return reports.Lower(item.Name.Vi) + " là " + amount(item, f.Value)
+	}
+	return ""
+}
+
+// rateRemark says what f, the value of an item, covers.
+func (p *period) rateRemark(item yearplan.Item, f rates.Figure) string {
+	var remarks []string
+	i := indicatorOf(item)
+	born, allBorn := f.Count+int(f.Of), p.known.row("births").Value
+	switch {
+	case item.Code == "sex_ratio_at_birth" && born < allBorn:
+		remarks = append(remarks, "tính trên "+num(born)+"/"+num(allBorn)+" trẻ sinh")
+	case !f.ExceedsBooks && p.hasPaper():
+		remarks = append(remarks, "ở những nơi có sổ")
+	case f.Parts > 0 && len(p.sum.Lines) > 1 && (i.PerYear || f.ExceedsBooks && f.Parts < f.Reporting):
+		remarks = append(remarks, "tính trên "+num(f.Parts)+" "+p.parts)
+	}
+	if f.LacksMonths && (i.PerYear || f.ExceedsBooks) {
+		remarks = append(remarks, "chỉ tính những tháng đã chốt sổ hoặc đã báo cáo")
+	}
+	if m := p.query.Months; i.PerYear && (m.To-m.From != 11 || f.LacksMonths) {
+		remarks = append(remarks, "quy ra một năm")
+	}
+	if i.Health && f.Count > int(f.Of) {
+		remarks = append(remarks, "số được khám, sàng lọc nhiều hơn số trong diện của kỳ")
+	}
+	if f.Unrecorded > 0 && !(f.ExceedsBooks && f.Parts < f.Reporting) { // otherwise said above
 		remarks = append(remarks, "không gồm "+num(f.Unrecorded)+" sổ chưa ghi mục này")
 	}
 	if f.Small {
@@ -100,76 +134,4 @@ func goalClause(item yearplan.Item, f indicator.Figure) string {
 		return "đã đạt mục tiêu quốc gia năm 2030 (" + text + ")"
 	}
 	return "chưa đạt mục tiêu quốc gia năm 2030 (" + text + ")"
-}
-
-const (
-	replacementFertility = 2.1
-	minCases             = 30 // a part with a smaller denominator is not judged
-	maxLaggards          = 5  // named in one sentence
-)
-
-// laggards names the parts that clearly miss an item's target, or else its goal, or else whole, the value of all parts.
-func (p *period) laggards(item yearplan.Item, whole indicator.Figure) string {
-	i := indicatorOf(item)
-	level, name := whole.Value, "mức chung"
-	switch target := p.plan.Targets[item.Code]; {
-	case len(p.sum.Lines) < 2:
-		return ""
-	case item.Code == "fertility": // policy aims at replacement from both sides
-		level, name = replacementFertility, "mức sinh thay thế (2,1 con)"
-		return p.beyond(item, level, name, below) + " " + p.beyond(item, level, name, above)
-	case isCumulative(item) && !p.isWholeYear(): // a part of a year cannot reach the target
-	case target > 0:
-		level, name = target, "kế hoạch"
-	case i.Goal > 0:
-		level, name = i.Goal, "mục tiêu"
-	}
-	switch {
-	case isCeiling(item):
-		return p.beyond(item, level, name, above)
-	case i.Health:
-		return p.beyond(item, level, name, below)
-	}
-	return ""
-}
-
-// isCumulative reports whether a rate grows with the number of months that it covers.
-func isCumulative(item yearplan.Item) bool { return item.Code == "elderly_check" }
-
-// isWholeYear reports whether the period is a calendar year that has ended.
-func (p *period) isWholeYear() bool {
-	return p.query.Months == report.YearOf(p.query.Months.To) && !p.unfinished()
-}
-
-// A side says whether a figure is below or above a level.
-type side string
-
-const below, above side = "Thấp", "Cao"
-
-// contains reports whether the whole confidence interval of f is on this side of level.
-func (s side) contains(f indicator.Figure, level float64) bool {
-	return s == below && f.High < level || s == above && f.Low > level
-}
-
-// beyond names the parts whose whole confidence interval is on one side of a level, the farthest first. A ranking by
-// value alone would blame the smallest communes for chance.
-func (p *period) beyond(item yearplan.Item, level float64, levelName string, s side) string {
-	var found []laggard
-	for _, l := range p.known {
-		i := indicatorOf(item)
-		f := p.figureOf(i, lines{l}, p.partBooks[l.Code])
-		if i.PerYear && f.Small { // a rate's denominator is person-years, which say nothing of the number of cases
-			continue
-		}
-		if !f.Known || f.Of < minCases || f.Partial && isCumulative(item) {
-			continue
-		}
-		if round(item, f.Value) == round(item, level) { // the reader would see no difference
-			continue
-		}
-		if s.contains(f, level) {
-			found = append(found, laggard{l.Title() + " (" + amount(item, f.Value) + ")", f.Value})
-		}
-	}
-	return p.nameLaggards(string(s)+" hơn rõ rệt so với "+levelName, found, level)
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"tramxa/appliance/reporting/coverage"
-	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui/printout/document"
 	"tramxa/replication/province/submissions"
@@ -51,13 +50,13 @@ func (p *period) scope() {
 	if p.unfinished() {
 		notes = append(notes, "Kỳ báo cáo chưa kết thúc; đây là số liệu đã nhận đến ngày "+p.today.Vi()+".")
 	}
-	if books, all := p.communesWithBooks(); books == 0 && all > 0 {
-		notes = append(notes, "Chưa nơi nào có sổ điện tử nên chưa tính được các tỷ suất và những tỷ lệ cần đến sổ.")
-	} else if books < all {
-		notes = append(notes, "Các tỷ suất và những tỷ lệ cần đến sổ (Phụ lục III) chỉ tính trên "+num(books)+" xã, phường có sổ điện tử.")
+	switch {
+	case p.hasPaper() && p.inBooks() == 0:
+		notes = append(notes, "Chưa nơi nào có sổ điện tử nên chưa tính được những chỉ số cần đến sổ (Phụ lục III).")
+	case p.rates.FewBooks("", p.query.Months):
+		notes = append(notes, "Sổ điện tử mới có "+num(p.inBooks())+" người, chưa đến một nửa dân số, nên những chỉ số cần đến sổ (Phụ lục III) chỉ để tham khảo.")
 	}
-	birthRate, _ := indicator.ByCode("birth_rate")
-	if f := birthRate.Of(p.books); f.Known && f.Partial {
+	if f := p.figure(itemOf("birth_rate")); f.Known && f.LacksMonths && !f.ExceedsBooks {
 		notes = append(notes, "Các tỷ suất chỉ tính những tháng đã chốt sổ, rồi quy ra một năm.")
 	}
 	notes = append(notes, p.comparisonNote())
@@ -100,17 +99,10 @@ func (p *period) coverageSentence() string {
 
 func (p *period) unfinished() bool { return p.today.Days() <= p.query.Months.To.Last().Days() }
 
-// communesWithBooks returns the number of communes that have a book, and of all that have figures.
-func (p *period) communesWithBooks() (books, all int) {
-	s := p.sum.Cover.States
-	if s.Communes > 0 {
-		return s.CommunesJoined, s.CommunesJoined + s.CommunesPaperOnly
-	}
-	return s.Joined(), len(p.known)
+// hasPaper reports whether some line has figures from paper reports.
+func (p *period) hasPaper() bool {
+	return slices.ContainsFunc(p.known, func(l submissions.Line) bool { return l.Paper })
 }
 
-// fewBooks reports whether the rates leave out most communes that are in the totals.
-func (p *period) fewBooks() bool {
-	books, all := p.communesWithBooks()
-	return 2*books < all
-}
+// inBooks returns the population of the books at the end of the period.
+func (p *period) inBooks() int { return p.books("", p.query.Months).End.Total() }

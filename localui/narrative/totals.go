@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui/reports"
 	"tramxa/replication/province/submissions"
@@ -36,28 +35,6 @@ func (list lines) row(id string) report.Row {
 	}
 	sum.Incomplete = lacking && !sum.Blank
 	return sum
-}
-
-// ratio computes an indicator from the rows of the lines.
-func (list lines) ratio(i indicator.Indicator) reports.Ratio {
-	var parts []*report.Report
-	for _, l := range list {
-		parts = append(parts, l.Report)
-	}
-	return reports.RatioOf(i, parts...)
-}
-
-// figureOf returns the value of an indicator for the lines, whose books have the given totals. books may be nil.
-func (p *period) figureOf(i indicator.Indicator, list lines, books *indicator.Sum) indicator.Figure {
-	r := list.ratio(i)
-	if r.ExceedsBooks || books == nil {
-		return r.Figure
-	}
-	// Like the dashboard, a draft follows the books until the period ends.
-	if f, replaced := r.Replace(i, i.Of(books)); replaced && !p.unfinished() {
-		return f
-	}
-	return i.Of(books)
 }
 
 // isKnown reports whether anything is known of row, a result of list.row. Unlike [reports.IsKnown], it accepts a zero

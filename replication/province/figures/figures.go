@@ -24,6 +24,7 @@ import (
 	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/submissions"
+	"tramxa/replication/province/yearplan"
 )
 
 // ProvinceTotals returns the monthly totals up to today for a territory and its parts, within the
@@ -39,7 +40,7 @@ func ProvinceTotals(ctx context.Context, s submissions.Source, today, day popula
 	return r, err
 }
 
-// A Snapshot holds a territory's totals, and which of its parts have reported. Only a hub has Shapes and Registers.
+// A Snapshot holds a territory's totals, and which of its parts have reported. Only a hub has Shapes, Registers and Plan.
 type Snapshot struct {
 	*indicator.Region
 	Shapes []geo.Shape
@@ -54,6 +55,7 @@ type Snapshot struct {
 	PartMissing func(m report.Months) (codes []string, err error)
 	// Registers returns the books of one commune, or of all if code is "".
 	Registers func(code string) ([]demography.Book, error)
+	Plan      func(year int) (yearplan.Plan, error)
 	Borders   population.Date
 }
 
@@ -83,6 +85,7 @@ func Read(ctx context.Context, s submissions.Source, today, day population.Date,
 		}
 		if h, state := submissions.HubOf(v); h != nil {
 			land.Registers = func(code string) ([]demography.Book, error) { return booksOf(h, state, communes, today, code) }
+			land.Plan = func(year int) (yearplan.Plan, error) { return yearplan.Get(state, year) }
 			if land.Shapes, err = outlinesOn(state, communes); err != nil {
 				return err
 			}

@@ -1,0 +1,121 @@
+package rates
+
+import (
+	"math"
+
+	"tramxa/appliance/reporting/indicator"
+)
+
+// A Side says whether a figure is clearly below or above a level.
+type Side int
+
+// The values of Side.
+const (
+	Below   Side = -1
+	Unclear Side = 0 // chance can explain the difference
+	Above   Side = 1
+)
+
+// risk is the highest chance that a page or draft calls any place clearly different although none is. Each comparison
+// gets an equal share of it, half for each side: the Bonferroni method (Bland and Altman, BMJ 1995;310:170).
+const risk = 0.05
+
+// AgainstGoal compares f with a goal: a share or the sex ratio at birth by the exact binomial test, and a rate by
+// Poisson's. comparisons is the number of all comparisons that the reader sees together.
+func AgainstGoal(i indicator.Indicator, f indicator.Figure, goal float64, comparisons int) Side {
+	if !f.Known || i.PerYear && f.Value <= 0 {
+		return Unclear
+	}
+	if i.PerYear {
+		mean := float64(f.Count) * goal / f.Value
+		poisson := func(x int) float64 { return math.Exp(float64(x)*math.Log(mean) - mean - logFactorial(x)) }
+		return sideOf(f.Count, mean, poisson, comparisons)
+	}
+	p := goal / 100
+	if i.Code == sexRatioAtBirth {
+		p = goal / (goal + 100)
+	}
+	k, n := trials(i, f)
+	return binomial(k, n, p, comparisons)
+}
+
+// AgainstOthers compares each of the known figures with all the others together: a share or the sex ratio at birth by
+// Fisher's exact test, and a rate by the binomial test of its share of all events. A rate must be positive.
+// comparisons is as for [AgainstGoal].
+func AgainstOthers(i indicator.Indicator, figures []indicator.Figure, comparisons int) []Side {
+	var events, cases int
+	var exposure float64
+	for _, f := range figures {
+		k, n := trials(i, f)
+		events += k
+		cases += n
+		if i.PerYear {
+			exposure += float64(k) / f.Value
+		}
+	}
+	sides := make([]Side, len(figures))
+	for at, f := range figures {
+		k, n := trials(i, f)
+		if i.PerYear {
+			sides[at] = binomial(k, events, float64(k)/f.Value/exposure, comparisons)
+			continue
+		}
+		hypergeometric := func(x int) float64 {
+			return math.Exp(logChoose(events, x) + logChoose(cases-events, n-x) - logChoose(cases, n))
+		}
+		sides[at] = sideOf(k, float64(n)*float64(events)/float64(cases), hypergeometric, comparisons)
+	}
+	return sides
+}
+
+// trials returns f as k events in n cases. n has no meaning for a rate.
+func trials(i indicator.Indicator, f indicator.Figure) (k, n int) {
+	switch {
+	case i.PerYear:
+		return f.Count, 0
+	case i.Code == sexRatioAtBirth:
+		return f.Count, f.Count + int(f.Of)
+	}
+	return min(f.Count, int(f.Of)), int(f.Of)
+}
+
+func binomial(k, n int, p float64, comparisons int) Side {
+	chance := func(x int) float64 {
+		return math.Exp(logChoose(n, x) + float64(x)*math.Log(p) + float64(n-x)*math.Log1p(-p))
+	}
+	return sideOf(k, float64(n)*p, chance, comparisons)
+}
+
+// sideOf returns the side of the mean on which k is, if a count so far out is unlikely in a unimodal distribution.
+func sideOf(k int, mean float64, chance func(x int) float64, comparisons int) Side {
+	side := Above
+	switch {
+	case math.Abs(float64(k)-mean) < 0.5:
+		return Unclear
+	case float64(k) < mean:
+		side = Below
+	}
+	limit, tail := risk/2/float64(max(1, comparisons)), 0.0
+	for x := k; tail <= limit; x += int(side) {
+		term := chance(x)
+		if term < limit*1e-9 || math.IsNaN(term) { // the rest is negligible or impossible
+			return side
+		}
+		tail += term
+	}
+	return Unclear
+}
+
+// logChoose returns the logarithm of the binomial coefficient.
+func logChoose(n, k int) float64 {
+	if k < 0 || k > n {
+		return math.Inf(-1)
+	}
+	return logFactorial(n) - logFactorial(k) - logFactorial(n-k)
+}
+
+// logFactorial returns +Inf for a negative x.
+func logFactorial(x int) float64 {
+	y, _ := math.Lgamma(float64(x + 1))
+	return y
+}
