@@ -141,7 +141,7 @@ func (v *view) discloseTotal(i indicator.Indicator, p indicator.Place, m report.
 		return v.discloseFall(p, m, f)
 	}
 	if rates.Allows(i) {
-		return v.rate(i, p, m).Disclosed(i, v.rule, v.levelOfRate(v.rate(i, p, m), p, m))
+		return v.rate(i, p, m).Disclosed(i, v.rule, v.levelOf(p.Code))
 	}
 	c := v.rule.Total(i.Code, v.levelOf(p.Code), f.Count)
 	if c.Status == disclosure.Hidden {

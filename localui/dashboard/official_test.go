@@ -43,12 +43,8 @@ func TestPagesHaveTheTotalsOfTheReport(t *testing.T) {
 			o.get(t, "/thong-ke?ky=2026-02..2026-12", "<b>12</b>", `compared soft">Chỉ tính từ sổ.`, "Xem số báo cáo")
 			o.get(t, "/thong-ke/bang?ky=2026-02..2026-12&chi-so=births", "⚠ Chỉ tính từ sổ. Xem số báo cáo")
 			o.get(t, "/thong-ke?ky=2026-01..2026-09", "<b>18</b>", "sinh 6/18") // two carried quarters and one in the book
-			{ s := o.get(t, "/nien-giam?ky=2026"); i := strings.Index(s, "uất sinh thô là"); t.Log(s[i-100:i+200]) } //DBG
 			o.get(t, "/nien-giam?ky=2026", "Số trẻ sinh là 72 trẻ", "sinh 10/72", "Tỷ suất sinh thô là 77,3‰")
 		})
-	}
-	for _, measure := range []string{"deaths", "population"} { // summaries of nine months have only the monthly form
-		nation.get(t, "/thong-ke/bang?ky=2026-01..2026-09&chi-so="+measure, "⚠ Chỉ tính từ sổ, không kể báo cáo giấy")
 	}
 	nation.get(t, "/thong-ke?ky=2026&don-vi=99", "<b>932</b>", "<b>72</b>")
 	hub.get(t, "/thong-ke?ky=2026&noi="+w.Places[0].Code(), "<b>24</b>", "sinh 12/24")

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui/rates"
@@ -52,15 +51,6 @@ func (v *view) rate(i indicator.Indicator, p indicator.Place, m report.Months) r
 		return rates.Figure{Figure: i.Of(v.sum(p, m))}
 	}
 	return v.rates.Of(i, p.Code, m)
-}
-
-// levelOfRate returns the level at which f, a figure of p, is disclosed.
-func (v *view) levelOfRate(f rates.Figure, p indicator.Place, m report.Months) disclosure.Level {
-	level := v.levelOf(p.Code)
-	if !f.ExceedsBooks && exceedsBooks(v.reportOf(p, m)) { // the difference from the total may be one commune's few events
-		return min(level, disclosure.Commune)
-	}
-	return level
 }
 
 // fewBooks reports whether p's books hold under half of its reported population in the selected months.
@@ -121,7 +111,7 @@ func (v *view) compareReports(i indicator.Indicator, p indicator.Place, other re
 	if !now.Known || !then.Known {
 		return c, v.fewBooks(p) // a few books must not give the change of the report's figure
 	}
-	level := min(v.levelOf(p.Code), disclosure.Commune)
+	level := v.levelOf(p.Code)
 	whole, wholeOther := v.rate(i, p, v.months), v.rate(i, p, other)
 	if now.Parts == whole.Parts && then.Parts == wholeOther.Parts {
 		return comparison{now: v.of(i, p, v.months), then: v.of(i, p, other)}, true

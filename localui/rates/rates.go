@@ -99,8 +99,9 @@ type Figure struct {
 	Reporting   int  // the parts that have a report
 	LacksMonths bool // some of its Parts count only with their closed or reported months
 
-	code  string // of the indicator
-	terms terms
+	code   string // of the indicator
+	terms  terms
+	totals map[string]int // of a rate's events in the whole report, by row
 }
 
 // RowFormula returns the formula of f if it differs from the indicator's, or else the zero Text.
@@ -132,7 +133,7 @@ func (t *Territory) Of(i indicator.Indicator, code string, m report.Months) Figu
 
 func (t *Territory) compute(i indicator.Indicator, code string, m report.Months) Figure {
 	parts := t.sum(m).partsOf(code)
-	f := Figure{Figure: i.Of(t.Books(code, m)), code: i.Code}
+	f := Figure{Figure: i.Of(t.Books(code, m)), code: i.Code, totals: make(map[string]int)}
 	partial, omitsBooks := false, false
 	for _, p := range parts {
 		if p.Report == nil {
@@ -143,6 +144,9 @@ func (t *Territory) compute(i indicator.Indicator, code string, m report.Months)
 		f.Reporting++
 		if !Allows(i) {
 			continue
+		}
+		for _, events := range crudeRates[i.Code] {
+			f.totals[events.row] += reports.RowOf(p.Report, events.row).Value
 		}
 		share, ok := t.termsOf(i, p, m)
 		partial = partial || !ok || share.lacksMonths || !p.Complete

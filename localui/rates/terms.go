@@ -77,7 +77,7 @@ func (f Figure) Disclosed(i indicator.Indicator, rule disclosure.Rule, level dis
 	}
 	var hidden, rounded bool
 	disclose := func(measure string, n int) int {
-		if f.Partial || f.Parts < f.Reporting { // the difference from the total may be one commune's few events
+		if n != f.totals[measure] { // the difference from the total may be one commune's few events
 			measure = ""
 		}
 		c := rule.Total(measure, level, n)
