@@ -10,6 +10,7 @@ import (
 	"tramxa/service/node/hubnode"
 	"tramxa/service/node/hubnode/hubcommands"
 	"tramxa/service/node/office/officeapi"
+	"tramxa/service/node/office/papercmd"
 	"tramxa/service/node/process/cliout"
 	"tramxa/service/node/process/op"
 )
@@ -30,7 +31,7 @@ func hubCommand(std cliout.Stdio) *cobra.Command {
 	cli.AddSection(hub, "Connect stations", of(hubcommands.InviteCommand), hubcmd.Stations(std), station, of(hubcommands.DistrictsCommand))
 	cli.AddSection(hub, "Send to stations", of(hubcommands.NoticeCommand), of(hubcommands.RequestCommand), of(hubcommands.DefaultsCommand), hubCircularCommand(std), of(hubcommands.SignersCommand))
 	cli.AddSection(hub, "Collect reports", hubcmd.Hub.Board(std), of(hubcommands.RemindCommand), of(hubcommands.DeadlineCommand), of(hubcommands.SignedCommand), hubcmd.Hub.Report(std),
-		nodecli.Strict(of(officeapi.EditionsCommand)), of(hubcommands.PlanCommand), of(hubcommands.PaperCommand), of(hubcommands.RoundCommand))
+		nodecli.Strict(of(officeapi.EditionsCommand)), of(hubcommands.PlanCommand), of(papercmd.HubCommand), of(hubcommands.RoundCommand))
 	cli.AddSection(hub, "Read figures", hubcmd.Hub.Figures(std), hubQueryCommand(std), of(hubcommands.MeasuresCommand), of(hubcommands.MovesCommand), of(hubcommands.MoversCommand),
 		hubcmd.Hub.Forecast(std), hubcmd.Hub.Yearbook(std))
 	cli.AddSection(hub, "Check quality", of(hubcommands.SampleCommand), of(hubcommands.QualityCommand), of(hubcommands.ProgrammeCommand))

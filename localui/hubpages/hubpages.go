@@ -11,7 +11,6 @@ import (
 
 	"tramxa/localui"
 	"tramxa/localui/guide"
-	"tramxa/localui/paperpages"
 	"tramxa/localui/qualitypages"
 	"tramxa/replication/docstore"
 	"tramxa/replication/nation/matching"
@@ -36,8 +35,9 @@ type hubPages struct {
 	store  docstore.Store
 	scopes func(context.Context) ([]submissions.Scope, error)
 
-	tier   *TierOptions     // nil on a hub
-	nation *opendata.Nation // nil below the nation
+	tier   *TierOptions       // nil on a hub
+	nation *opendata.Nation   // nil below the nation
+	paper  *paperentry.Office // nil if the server takes no paper reports
 
 	matcher         *matching.Matcher // nil below the nation
 	pendingOutlines pendingUpload
@@ -73,12 +73,7 @@ func New(o Options) (http.Handler, error) {
 		add()
 	}
 	if o.Hub != nil {
-		(&paperpages.Pages{Site: base, Office: paperentry.AtHub(o.Hub), Actor: actorOf}).Register(func(pattern string, need right, page localui.Handler) {
-			if pattern == "GET "+paperpages.Path {
-				page = orLastMonth(page)
-			}
-			h.handle(pattern, need, page)
-		})
+		h.addPaper(paperentry.AtHub(o.Hub))
 	}
 	if o.Hub != nil {
 		quality := &qualitypages.Pages{Site: base, Hub: o.Hub, Actor: actorOf, May: h.may, FirstMonth: firstMonth, DefaultMonth: h.defaultMonth}

@@ -39,6 +39,7 @@ type dueBody struct {
 	MayEnter      bool   // the user may type paper reports
 	Rechecks      int    // open questions about the running totals of paper reports
 	Doubts        []paperpages.DoubtView
+	TakesPaper    bool // the server takes paper reports from the board's parts
 	Hub           bool // the hub's own pages and actions are available
 }
 
@@ -62,7 +63,10 @@ type dueLine struct {
 	Tag         localui.CheckResult
 	Why         []localui.CheckResult // Label holds the advice
 	Notes       []string
-	Owed        []owedGroup // for other periods
+	Owed        []owedGroup  // for other periods
+	Issued      []issuedLine // of a province or region
+	Reissues    []boardNote  // and other changes since the signing
+	Unsigned    bool         // the province sends figures, but has not signed them
 	Ago         string
 	Call        submissions.Contact
 	Tel         template.URL
@@ -179,6 +183,7 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 	if b.Board, err = submissions.ReadBoard(r.Context(), scope.Source, m, h.o.Now()); err != nil {
 		return err
 	}
+	b.TakesPaper = h.paper != nil && (b.Hub || scope.Level == coverage.Nation || scope.Level == coverage.Region)
 	if b.Hub {
 		b.Sent, _ = strconv.Atoi(q.Get("nhac"))
 		b.Refused, _ = strconv.Atoi(q.Get("loi"))
@@ -194,6 +199,7 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 		var lines []dueLine
 		if scope.Level.OfProvinces() {
 			lines = []dueLine{h.provinceLine(v, b.Period, row)}
+			lines[0].describeEditions(v.Localizer, b.Board, row)
 			lines[0].Href = scope.partHref("/", url.Values{"ky": {b.Period}}, "xa", row.Code)
 		} else {
 			lines = h.dueLines(v, b.Board, row)
@@ -205,10 +211,13 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 		if usesPaper(row) {
 			lines[0].describePaper(v.Localizer, row)
 		}
+		if scope.Level.OfProvinces() { // its communes' paper reports are at the hub
+			lines[0].OnPaper = row.Communes.PaperProvinces > 0 || row.PaperUnused
+		}
 		lines[0].Owed = groupOwed(v, otherPeriods(b.Board, row.Outstanding), false)
 		unfiltered := b.Filter == "" && b.Query == ""
 		notJoined := row.Coverage == coverage.NotJoined && len(row.Stations) == 0
-		if unfiltered && notJoined && !row.NeedsCall() && !usesPaper(row) {
+		if unfiltered && notJoined && !row.NeedsCall() && !usesPaper(row) && row.Issued == nil {
 			lines[0].Invited = invited[row.Code]
 			b.Folded = append(b.Folded, lines...)
 		} else {
@@ -224,9 +233,9 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 	if b.OldBorders {
 		b.States += " " + v.Text("sum.borders", "date", v.Date(b.Cover.Borders))
 	}
-	b.MayEnter = b.Hub && h.may(v, staff.EnterReports)
-	if b.Hub {
-		rechecks, err := paperentry.Rechecks(r.Context(), paperentry.AtHub(h.o.Hub), m)
+	b.MayEnter = b.TakesPaper && h.may(v, staff.EnterReports)
+	if b.TakesPaper {
+		rechecks, err := paperentry.Rechecks(r.Context(), *h.paper, m)
 		if err != nil {
 			return err
 		}
@@ -342,8 +351,14 @@ func (h *hubPages) provinceLine(v *localui.Visit, period string, row submissions
 		return l
 	}
 	c := row.Communes
+	if row.PaperUnused {
+		l.Notes = []string{v.Text("due.paper_unused")}
+	}
+	if c.PaperProvinces > 0 && c.Joined() == 0 {
+		return l
+	}
 	l.Partial = row.Coverage == coverage.Partial
-	l.Notes = []string{v.Text("due.communes", "signed", v.Num(row.Signed), "closed", v.Num(c.Closed), "all", v.Num(c.Total()))}
+	l.Notes = slices.Insert(l.Notes, 0, v.Text("due.communes", "signed", v.Num(row.Signed), "closed", v.Num(c.Closed), "all", v.Num(c.Total())))
 	if slices.ContainsFunc(row.Outstanding, func(o submissions.Outstanding) bool { return o.Period == period && o.Need == submissions.NeedUnknown }) {
 		l.Notes[0] = v.Text("due.communes_complete", "x", v.Num(c.Closed), "y", v.Num(c.Total()))
 	}

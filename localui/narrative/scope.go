@@ -92,7 +92,7 @@ func (p *period) coverageSentence() string {
 		complete += fmt.Sprintf(" (%s/%s xã, phường)", num(s.CommunesClosed+s.CommunesPaperComplete), num(s.Communes))
 	}
 	if s.Paper > 0 {
-		complete += "; tổng số đã gồm " + num(s.Paper) + " xã, phường báo cáo giấy"
+		complete += "; tổng số đã gồm " + s.PaperSenders() + " báo cáo giấy"
 	}
 	return fmt.Sprintf("Báo cáo tổng hợp số liệu từ ngày %s đến ngày %s (phạm vi: %s), có %s.", m.From.First().Vi(), m.To.Last().Vi(), c.Place, complete)
 }

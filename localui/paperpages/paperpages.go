@@ -1,5 +1,5 @@
-// Package paperpages has the pages on which the province's staff enter the reports of communes on paper, and
-// compare them with the stations'. Package hubpages adds them to its site.
+// Package paperpages has the pages on which a province enters the reports of communes on paper, and compares them
+// with the stations'. The nation does the same for provinces and their hubs. Package hubpages adds them to its site.
 package paperpages
 
 import (
@@ -35,6 +35,8 @@ type Pages struct {
 	Office paperentry.Office
 	Actor  func(*http.Request, *localui.Visit) staff.Actor
 
+	OfProvinces bool // the Office is the nation's
+
 	uploads uploads
 }
 
@@ -46,8 +48,10 @@ func (p *Pages) Register(handle func(pattern string, need staff.Permission, h lo
 	handle("POST "+Path+"/nhap", staff.EnterReports, p.formPost)
 	handle("POST "+Path+"/rut", staff.EnterReports, p.withdraw)
 	handle("POST "+Path+"/luy-ke", staff.EnterReports, p.answerRecheck)
-	handle("GET "+bookStartPath, staff.EnterReports, p.bookStart)
-	handle("POST "+bookStartPath, staff.EnterReports, p.saveBookStart)
+	if !p.OfProvinces {
+		handle("GET "+bookStartPath, staff.EnterReports, p.bookStart)
+		handle("POST "+bookStartPath, staff.EnterReports, p.saveBookStart)
+	}
 	handle("POST "+Path+"/tep", staff.EnterReports, p.upload)
 	handle("POST "+Path+"/luu", staff.EnterReports, p.saveUpload)
 	handle("GET "+Path+"/tep", staff.EnterReports, p.reopen)
@@ -117,6 +121,7 @@ type listBody struct {
 	Books            map[string]string // the decisions about books, by commune code
 	Decided          *paperentry.Line  // the commune about whose book the user has just decided
 	MayEnter         bool
+	OfProvinces      bool
 	Error            string
 }
 
@@ -132,7 +137,7 @@ func (p *Pages) showList(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	}
 	first, last := p.offered()
 	OfferForms(v, Path, m, first, last)
-	b := listBody{Period: m.String(), MayEnter: p.Actor(r, v).Role.May(staff.EnterReports), Error: message}
+	b := listBody{Period: m.String(), MayEnter: p.Actor(r, v).Role.May(staff.EnterReports), Error: message, OfProvinces: p.OfProvinces}
 	if b.Lines, err = paperentry.List(r.Context(), p.Office, m); err != nil {
 		return err
 	}
@@ -150,7 +155,7 @@ func (p *Pages) showList(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	for _, l := range b.Lines {
 		if l.Report != nil && !l.Report.Withdrawn {
 			b.Entered++
-		} else if len(l.Stations) == 0 && l.Merged.IsZero() && !l.IsPart() {
+		} else if !l.HasFigures() && l.Merged.IsZero() && !l.IsPart() {
 			b.Missing++
 			b.Next = cmp.Or(b.Next, l.Code)
 		}

@@ -96,7 +96,7 @@ func answerOf(form url.Values, id string, periods []localui.OptionView) paperent
 }
 
 // labelCode matches the code in a result of communeLabels.
-var labelCode = regexp.MustCompile(` \((\d{5}(/.*)?)\)$`)
+var labelCode = regexp.MustCompile(` \((\d\d|\d{5}(/.*)?)\)$`)
 
 // communeLabels returns the communes of all the results' periods. The name comes first, so that typing it finds the commune.
 func communeLabels(w localui.Localizer, results []paperentry.Result) []string {

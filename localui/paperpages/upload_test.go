@@ -174,7 +174,7 @@ func TestUploadQuestions(t *testing.T) {
 	c.save("")
 	c.wantTotal("2026-05", "births", 2)
 
-	c.upload([]paperentry.File{file("99002 T3 2026.csv", "STT,Chỉ tiêu,Số lượng\n1,Số trẻ sinh,7\n1.1,Trẻ nam,4\n2,Số người chết,3\n")}, "Xã có dùng đúng mẫu không?")
+	c.upload([]paperentry.File{file("99002 T3 2026.csv", "STT,Chỉ tiêu,Số lượng\n1,Số trẻ sinh,7\n1.1,Trẻ nam,4\n2,Số người chết,3\n")}, "xã: có dùng đúng mẫu không?")
 
 	monthly, _ := filledForm("01-DSX", 0, "Xã Thử 2", "", nil)
 	c.upload([]paperentry.File{saveAs(3, "a", monthly)}, "Của kỳ nào?")

@@ -44,14 +44,14 @@ var (
 	fromJanuary  = regexp.MustCompile(`\b(den (het )?(thang \d|quy [\di])|lu[yi] (ke|tich)|lk\b|cong don|tu dau nam|tu thang 0?1 den)`)
 	untilToday   = regexp.MustCompile(`\btu (ngay )*0?1 0?1 (20\d\d )?den nay\b`)
 	otherNumbers = regexp.MustCompile(`\bngay (\d+ )?thang \d+( nam \d{4})?|\bngay \d+ \d+( \d{4})?|\b\d+ \d{4} (tt|qd|nd)\b|\bthong tu (so )?\d+ \d{4}|` +
-		`\b20\d\d \d\d \d\d\b|\b0?[123] ?dsx\b`)
+		`\b20\d\d \d\d \d\d\b|\b0?[123] ?ds[xt]\b`)
 	// Only quarters have Roman numerals: "Ân Thi" is a commune.
 	namedPeriod  = regexp.MustCompile(`\b(?:thang|th|t) ?(\d\d?)\b|\b(?:quy|qui|q) ?(\d\d?|iv|i{1,3})\b`)
 	numericMonth = regexp.MustCompile(`\b20\d\d (\d\d)\b|\b(\d\d?) 20\d\d\b`)
 	yearNumber   = regexp.MustCompile(`\b20\d\d\b`)
-	formNumber   = regexp.MustCompile(`\b0?([123]) ?dsx\b`)
-	yearlyTitle  = regexp.MustCompile(`\b0?3 ?dsx\b|^(thuc hien |ket qua )?nam 20\d\d$|\b(bao cao|bc)\b.* nam 20\d\d\b`)
-	shorterTitle = regexp.MustCompile(`\b0?[12] ?dsx\b|\b(thang|quy) nam 20\d\d\b`)
+	formNumber   = regexp.MustCompile(`\b0?([123]) ?ds[xt]\b`)
+	yearlyTitle  = regexp.MustCompile(`\b0?3 ?ds[xt]\b|^(thuc hien |ket qua )?nam 20\d\d$|\b(bao cao|bc)\b.* nam 20\d\d\b`)
+	shorterTitle = regexp.MustCompile(`\b0?[12] ?ds[xt]\b|\b(thang|quy) nam 20\d\d\b`)
 )
 
 var numberWords = map[string]int{"i": 1, "ii": 2, "iii": 3, "iv": 4, "ba": 3, "sau": 6, "chin": 9}

@@ -46,7 +46,7 @@ var (
 
 	rowCode     = regexp.MustCompile(`^\d\d?([.,]\d\d?)?[.)]?$`)
 	leadingCode = regexp.MustCompile(`^(\d\d?(?:\.\d\d?)?)[.)/ ] *(\D.*)$`)
-	titleWords  = regexp.MustCompile(`\b(don vi bao cao|bao cao (thong ke|dan so)|dsx|cong hoa xa hoi|doc lap tu do)\b`)
+	titleWords  = regexp.MustCompile(`\b(don vi bao cao|bao cao (thong ke|dan so)|ds[xt]|cong hoa xa hoi|doc lap tu do)\b`)
 )
 
 // find returns the first column whose own text is one of the plain names, or -1.

@@ -37,14 +37,19 @@ func showMonthBoard(w io.Writer, b submissions.Board) {
 		borders = ", borders as of " + b.Cover.Borders.String()
 	}
 	var paper string
-	if n := b.Cover.States.Paper; n > 0 {
-		paper = fmt.Sprintf(", communes on paper: %d", n)
+	if n := b.Cover.States.PaperProvinces; n > 0 {
+		paper = fmt.Sprintf(", provinces on paper: %d", n)
+	}
+	if n := b.Cover.States.Paper - b.Cover.States.PaperProvinceCommunes; n > 0 {
+		paper += fmt.Sprintf(", communes on paper: %d", n)
 	}
 	fmt.Fprintf(w, "%s: %d of %d communes complete, due %s%s%s\ncode\tcommune\tstation\tmonth\tnotes\n",
 		cmp.Or(b.Period, b.Month.String()), b.Cover.Reported(), b.Cover.Communes, b.Due, borders, paper)
 	for _, r := range b.Rows {
 		if len(r.Stations) != 1 {
-			fmt.Fprintf(w, "%s\t%s\t\t%s\t%s\n", r.Code, r.Title(), r.State, monthNotes(r.Paper, submissions.Station{Late: r.Overdue, Reasons: r.Reasons, EditionDue: r.EditionDue, EditionUnknown: r.EditionUnknown}))
+			notes := monthNotes(r.Paper, submissions.Station{Late: r.Overdue, Reasons: r.Reasons, EditionDue: r.EditionDue, EditionUnknown: r.EditionUnknown})
+			notes = strings.TrimPrefix(strings.Join(append([]string{notes}, issuedNotes(b, r)...), ", "), ", ")
+			fmt.Fprintf(w, "%s\t%s\t\t%s\t%s\n", r.Code, r.Title(), r.State, notes)
 		}
 		for _, s := range r.Stations {
 			notes := monthNotes(r.Paper, s)
@@ -57,6 +62,39 @@ func showMonthBoard(w io.Writer, b submissions.Board) {
 			fmt.Fprintf(w, "%s\t%s\t\t\tcall %s\n", r.Code, r.Title(), strings.TrimSpace(r.Contact.Name+" "+r.Contact.Phone))
 		}
 	}
+}
+
+// issuedNotes describes what the provinces of a row on the nation's board have signed.
+func issuedNotes(b submissions.Board, r submissions.Row) (notes []string) {
+	if r.PaperUnused {
+		notes = append(notes, "paper report not used")
+	}
+	for _, issued := range r.Issued {
+		var prefix string
+		if issued.Province != r.Code {
+			prefix = issued.Name + " "
+		}
+		if issued.Period != b.Period {
+			prefix += issued.Period + " "
+		}
+		for _, e := range issued.Editions {
+			note := fmt.Sprintf("%sedition %d signed on %s", prefix, e.Number, e.Date)
+			if !e.Complete {
+				note += " (incomplete)"
+			}
+			if e.Reason != "" {
+				note += fmt.Sprintf(" %q", e.Reason)
+			}
+			if e.Lost {
+				note += " (the hub no longer has it)"
+			}
+			notes = append(notes, note)
+		}
+		if n := len(issued.Differs); n > 0 {
+			notes = append(notes, fmt.Sprintf("%slines of the live sum that differ: %d", prefix, n))
+		}
+	}
+	return notes
 }
 
 func monthNotes(paper *submissions.PaperFiling, s submissions.Station) string {

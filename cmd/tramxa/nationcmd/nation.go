@@ -15,6 +15,7 @@ import (
 	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/node/nationnode"
 	"tramxa/service/node/office/officeapi"
+	"tramxa/service/node/office/papercmd"
 	"tramxa/service/node/process/cliout"
 	"tramxa/service/node/process/op"
 )
@@ -26,6 +27,7 @@ func Command(std cliout.Stdio) *cobra.Command {
 	return cli.Group("nation", "The server that adds up the provinces, in PostgreSQL", slices.Concat(
 		[]*cobra.Command{initCommand(std), runCommand(std), of(nationnode.StatusCommand)},
 		office.Commands(std),
+		[]*cobra.Command{of(papercmd.NationCommand)},
 		[]*cobra.Command{nodecli.Strict(of(officeapi.EditionsCommand)), of(nationnode.MatchCommand), of(nationnode.MigrationCommand), nodecli.Strict(of(nationnode.RegionsCommand))},
 		[]*cobra.Command{pagesCommand(std), passwordCommand(std), of(nationnode.AcceptKeyCommand)},
 		[]*cobra.Command{nodecli.Operator(std, "nation", nationnode.Opener), of(nationnode.AccessCommand), nodecli.Audit(std, "nation", nationnode.Opener)},

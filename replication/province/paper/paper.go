@@ -1,6 +1,7 @@
 // Package paper stores the reports that communes send to the province on paper or as spreadsheets.
+// The nation stores those of provinces in the same way, with a province's code as the commune.
 //
-// The reports are documents in the hub's replicated state, so every snapshot and backup has them.
+// The reports are documents of the server, so every snapshot and backup has them.
 // Package paperentry validates and audits what users enter, and package submissions decides where a report counts.
 package paper
 

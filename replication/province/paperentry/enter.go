@@ -124,16 +124,18 @@ func write(ctx context.Context, o Office, by staff.Actor, doc docstore.Doc[paper
 // SetWithdrawn takes a report out of all sums, or puts it back. A withdrawn report keeps its values.
 func SetWithdrawn(ctx context.Context, o Office, by staff.Actor, commune string, m report.Months, withdrawn bool) error {
 	var doc docstore.Doc[paper.Report]
+	var sender i18n.Text
 	err := view(ctx, o, func(p *province) error {
 		c, _ := p.commune(commune, m) // a commune that has left the list may have a report
 		doc = p.stored(c.Code, m)
+		sender = p.sender()
 		return nil
 	})
 	switch err := cmp.Or(mayEnter(by), err); {
 	case err != nil:
 		return err
 	case !doc.Found():
-		return i18n.Errorf("Xã mã “%s” không có báo cáo giấy %s.", "Commune “%s” has no paper report for %s.", commune, formtotals.PeriodName(m))
+		return i18n.Errorf("Không có báo cáo giấy của %s mã “%s” cho %s.", "The %s “%s” has no paper report for %s.", sender, commune, formtotals.PeriodName(m))
 	case doc.Value.Withdrawn == withdrawn:
 		return nil
 	}

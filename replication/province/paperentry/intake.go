@@ -194,11 +194,13 @@ func (in *intake) identify(d *draft, s source) {
 	d.backlog = in.Backlog || a.Months.To != 0 || d.Months == in.Months
 
 	asOf := cmp.Or(d.Months, in.thisMonth())
-	index := in.index(asOf)
 	d.Choices = in.communes(asOf)
-	d.Commune.Code = cmp.Or(a.Commune, s.commune(index))
-	if index[a.Commune] == nil && index.has(a.Commune) {
+	if in.ofProvinces() {
+		d.Commune.Code = identifyProvince(s, a.Commune, d.Choices)
+	} else if index := in.index(asOf); index[a.Commune] == nil && index.has(a.Commune) {
 		d.Commune.Code = onlyCommune(index.find(a.Commune, inName))
+	} else {
+		d.Commune.Code = cmp.Or(a.Commune, s.commune(index))
 	}
 	for _, c := range d.Choices {
 		if c.Code == d.Commune.Code {
@@ -214,10 +216,12 @@ func (in *intake) identify(d *draft, s source) {
 	}
 	switch {
 	case d.Commune.Code != "":
+	case in.ofProvinces() && s.isBelowProvince():
+		d.ask("", "Của tỉnh nào? Nếu không phải số của toàn tỉnh thì bỏ bản này.", "Which province? If this is not the total of a whole province, leave it out.")
 	case s.isFromCentre():
 		d.ask("", "Của xã nào? Nếu là số của cả khu vực thì bỏ bản này.", "Which commune? If this is the total of an area centre, leave it out.")
 	default:
-		d.ask("", "Của xã nào?", "Which commune? The title and the file's name do not name exactly one.")
+		d.ask("", "Của %s nào?", "Which %s? The title and the file's name do not name exactly one.", in.sender())
 	}
 	if d.Period == "" {
 		d.ask("", "Của kỳ nào?", "Which period? The title and the file's name do not name exactly one.")

@@ -34,7 +34,11 @@ func bookID(file, book int) string {
 }
 
 func (in *intake) newReader() formtotals.Reader {
-	return formtotals.Reader{Forms: in.adopted, IsCommune: in.index(in.thisMonth()).has, Recall: in.recallLayout}
+	r := formtotals.Reader{Forms: in.adopted, IsCommune: in.index(in.thisMonth()).has, Recall: in.recallLayout}
+	if in.ofProvinces() {
+		r.IsCommune = newProvinceIndex(in.communes(in.thisMonth())).has
+	}
+	return r
 }
 
 func (in *intake) recallLayout(key string) formtotals.Memory {

@@ -27,7 +27,11 @@ func (o Office) read(ctx context.Context, fn func(submissions.View, docstore.Rea
 		if _, v := submissions.HubOf(figures); v != nil {
 			return fn(figures, v)
 		}
-		return o.Store.ViewDocuments(func(v docstore.Reader) error { return fn(figures, v) })
+		v, err := readSnapshot(o.Store)
+		if err != nil {
+			return err
+		}
+		return fn(figures, v)
 	})
 }
 

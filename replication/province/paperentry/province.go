@@ -1,5 +1,5 @@
-// Package paperentry has the actions with which the province's staff type, import, correct, withdraw and
-// compare the reports of communes on paper. Package paper stores the reports.
+// Package paperentry has the actions with which a province types, imports, corrects, withdraws and compares
+// the reports of communes on paper, and the nation those of provinces. Package paper stores the reports.
 //
 // An error that the user can correct is an *i18n.Error.
 package paperentry
@@ -49,6 +49,17 @@ func view(ctx context.Context, o Office, fn func(*province) error) error {
 		err := fn(p)
 		return cmp.Or(p.err, err)
 	})
+}
+
+// ofProvinces reports whether the Office is the nation's.
+func (p *province) ofProvinces() bool { return submissions.LevelOf(p.figures).OfProvinces() }
+
+// sender returns the noun for those that send the reports.
+func (p *province) sender() i18n.Text {
+	if p.ofProvinces() {
+		return i18n.Text{Vi: "tỉnh", En: "province"}
+	}
+	return i18n.Text{Vi: "xã", En: "commune"}
 }
 
 // A Commune is a present or former commune that may send a report.
@@ -102,6 +113,10 @@ func (p *province) commune(code string, m report.Months) (Commune, *i18n.Error) 
 		if c.Code == code {
 			return c, nil
 		}
+	}
+	if p.ofProvinces() {
+		return communeOf(borders.Unit{Code: code}),
+			i18n.Errorf("Không có tỉnh mã “%s”. Mã tỉnh có hai chữ số, như 08.", "There is no province with the code “%s”. A code has two digits, such as 08.", code)
 	}
 	if whole, name, ok := paper.CutPart(code); ok {
 		return p.part(whole, name, m)
@@ -161,31 +176,4 @@ func (p *province) knownTotals(ctx context.Context, code string, m report.Months
 		return nil
 	}
 	return sum
-}
-
-// closedTotals returns the complete totals of a commune's stations by formula, or nil unless they have closed m.
-func (p *province) closedTotals(ctx context.Context, code string, m report.Months) map[string]int {
-	key := paper.Key(code, m)
-	if _, ok := p.closed[key]; !ok {
-		p.closed[key] = p.countClosed(ctx, code, m)
-	}
-	return p.closed[key]
-}
-
-func (p *province) countClosed(ctx context.Context, code string, m report.Months) map[string]int {
-	c, _ := p.commune(code, m) // an unknown commune has no stations
-	if _, err := p.layout(m); err != nil || len(c.Stations) == 0 {
-		return nil
-	}
-	sum, err := submissions.Official(ctx, p.figures, submissions.Query{Months: m, Communes: []string{code}, NoPaper: true})
-	if p.err = cmp.Or(p.err, err); p.err != nil || !sum.Lines[0].Closed {
-		return nil
-	}
-	totals := make(map[string]int)
-	for _, r := range sum.Rows {
-		if row := sum.Lines[0].Known(r.Formula); row != nil && !row.Incomplete && row.Unclassified == 0 {
-			totals[row.Formula] = row.Value
-		}
-	}
-	return totals
 }

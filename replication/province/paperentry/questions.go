@@ -27,7 +27,7 @@ func (p *province) askAboutValues(ctx context.Context, d *draft) {
 	stationTotals := sumTotals(p.predecessors(code, prior.To, d.Months.To), func(code string) map[string]int {
 		return p.closedTotals(ctx, code, prior)
 	})
-	d.askAboutStored()
+	d.askAboutStored(p.sender())
 	d.askAboutJumps(totalsOf, stationTotals)
 	d.askAboutSums(totalsOf)
 
@@ -87,11 +87,11 @@ func expectPeriods(drafts []*draft, collecting report.Months) {
 	}
 }
 
-func (d *draft) askAboutStored() {
+func (d *draft) askAboutStored(sender i18n.Text) {
 	switch {
 	case !d.old.Found() || d.replaces:
 	case d.old.Value.Withdrawn:
-		d.ask("", "Báo cáo kỳ này của xã đã được rút. Nhập lại?", "The commune's report for this period was withdrawn. Enter it again?")
+		d.ask("", "Báo cáo kỳ này của %s đã được rút. Nhập lại?", "The %s's report for this period was withdrawn. Enter it again?", sender)
 	default:
 		d.ask("", "Thay báo cáo đã lưu? Các dòng đổi: %s.", "Replace the saved report? These rows change: %s.", d.changes())
 	}

@@ -18,6 +18,8 @@ type Line struct {
 	Commune
 	Report *paper.Report `json:"report"` // nil if none was entered
 
+	Hub bool `json:"hub,omitempty"` // the hub of the province has sent figures for the period
+
 	// Unconfirmed is set by List if Report is not added because the book may hold its former commune under another name.
 	Unconfirmed bool `json:"unconfirmed,omitempty"`
 
@@ -31,13 +33,16 @@ type Line struct {
 	Doubt *submissions.Doubt `json:"book_doubt,omitempty"`
 }
 
+// HasFigures reports whether there are stations or a hub to compare the paper report with.
+func (l Line) HasFigures() bool { return len(l.Stations) > 0 || l.Hub }
+
 // List returns the communes of a period. It includes those that have a report but have left the province's list,
 // so that the report can be withdrawn.
 func List(ctx context.Context, o Office, m report.Months) ([]Line, error) {
 	lines := []Line{}
 	err := view(ctx, o, func(p *province) error {
 		for _, c := range p.communes(m) {
-			lines = append(lines, Line{Commune: c})
+			lines = append(lines, Line{Commune: c, Hub: p.hasHub(ctx, c.Code, m)})
 		}
 		layout, _ := p.layout(m) // a period without a form has no reports
 		docs, err := paper.Reports.List(p.v, docstore.Range{Prefix: paper.Key("", m)})
@@ -98,6 +103,7 @@ func Read(ctx context.Context, o Office, code string, m report.Months) (f Form, 
 		} else if err != nil {
 			return err
 		}
+		f.Hub = p.hasHub(ctx, f.Code, m)
 		previous := p.totals(f.Code, m.Step(-1))
 		for _, r := range layout.Rows {
 			row := Row{Code: r.Code, Text: i18n.Text{Vi: r.Vi, En: r.En}, Unit: i18n.Text{Vi: r.UnitVi, En: r.UnitEn}, Heading: r.Heading, formula: r.Formula}
@@ -114,31 +120,32 @@ func Read(ctx context.Context, o Office, code string, m report.Months) (f Form, 
 	return f, err
 }
 
-// Compare is like Read, and adds the values of the commune's stations, even if their books do not count yet.
+// Compare is like Read, and adds the values of the province's hub or the commune's stations, even if their books do not count yet.
 func Compare(ctx context.Context, o Office, code string, m report.Months) (Form, error) {
 	f, err := Read(ctx, o, code, m)
-	if err != nil || len(f.Stations) == 0 {
+	if err != nil || !f.HasFigures() {
 		return f, err
 	}
-	q := submissions.Query{Months: m, Communes: []string{code}, NoPaper: true}
-	var sum *submissions.Sum
-	err = o.Figures.View(ctx, func(v submissions.View) (err error) {
-		sum, err = submissions.Official(ctx, submissions.WithAllBooks(v), q)
-		return err
+	var own *submissions.Line
+	err = view(ctx, o, func(p *province) error {
+		own = p.ownFigures(ctx, submissions.WithAllBooks(p.figures), code, m)
+		return nil
 	})
-	if err != nil || sum.Lines[0].Report == nil {
+	if err != nil || own == nil {
 		return f, err
 	}
-	f.Closed = sum.Lines[0].Closed
-	counted := sum.Lines[0].Report.Rows
+	f.Closed = own.Closed
+	lacksCommunes := f.Hub && !own.Reported
+	counted := own.Report.Rows
 	for i := range f.Rows {
 		row := &f.Rows[i]
 		k := slices.IndexFunc(counted, func(r report.Row) bool { return r.Formula == row.formula })
 		if k < 0 || counted[k].Cell() == "" {
 			continue
 		}
-		row.Station, row.Partial = new(counted[k].Value), counted[k].Incomplete || counted[k].Unclassified > 0
-		if row.Paper != nil && !counted[k].Incomplete {
+		incomplete := counted[k].Incomplete || lacksCommunes
+		row.Station, row.Partial = new(counted[k].Value), incomplete || counted[k].Unclassified > 0
+		if row.Paper != nil && !incomplete {
 			row.Difference = new(*row.Station - *row.Paper)
 			f.Compared++
 			if *row.Difference != 0 {

@@ -99,7 +99,7 @@ func (p *province) review(ctx context.Context, drafts []*draft) {
 			p.subtractEarlier(ctx, d)
 		}
 		same = slices.DeleteFunc(same, isDecided)
-		checkCopies(same)
+		p.checkCopies(same)
 		if len(same) > 0 && same[0].State == "" && same[0].Hold != HoldUnfilled {
 			p.drafts[same[0].key()] = same[0]
 		}
@@ -174,11 +174,11 @@ func (d *draft) setFigures(previous map[string]int) {
 }
 
 // checkCopies lets only the first of several drafts for one commune and period pass, and none if they differ.
-func checkCopies(same []*draft) {
+func (p *province) checkCopies(same []*draft) {
 	for i, d := range same {
 		if k := slices.IndexFunc(same, func(o *draft) bool { return !maps.Equal(o.totals, d.totals) }); k >= 0 {
-			d.refuse("", "“%s” cùng xã, cùng kỳ nhưng khác số. Hãy bỏ một bản.",
-				"“%s” has other values for the same commune and period. Leave one out.", strings.TrimSpace(same[k].File+" "+same[k].Sheet))
+			d.refuse("", "“%s” cùng %s, cùng kỳ nhưng khác số. Hãy bỏ một bản.",
+				"“%s” has other values for the same %s and period. Leave one out.", strings.TrimSpace(same[k].File+" "+same[k].Sheet), p.sender())
 		} else if i > 0 {
 			d.State = Skipped
 			d.note("Giống hệt “%s”.", "It is a copy of “%s”.", same[0].File)
@@ -208,7 +208,7 @@ func (p *province) validate(d *draft) {
 		d.ask("", "%s đã sáp nhập từ %s. Báo cáo này chỉ gồm phần xã cũ?", "%s merged on %s. Does this report cover only the former commune?", commune.Title(), day.Vi())
 	}
 	p.askAboutPart(d)
-	d.parse()
+	d.parse(p.ofProvinces())
 	for _, e := range formtotals.CheckParts(layout, d.totals) {
 		d.refuse(e.Parts[0], "Dòng %s là %d, lớn hơn tổng số ở dòng %s là %d.", "Row %s is %d, more than its total in row %s, which is %d.",
 			strings.Join(e.Parts, " + "), e.Sum, e.Whole, e.Total)
@@ -219,7 +219,7 @@ func (p *province) validate(d *draft) {
 }
 
 // parse converts d.values to d.totals, and refuses invalid numbers and rows that the form lacks.
-func (d *draft) parse() {
+func (d *draft) parse(ofProvince bool) {
 	d.totals = make(map[string]int)
 	unknown := maps.Clone(d.values)
 	for _, row := range d.layout.Rows {
@@ -232,7 +232,7 @@ func (d *draft) parse() {
 		case text == "":
 		case !ok:
 			d.refuse(row.Code, "Dòng %s: “%.40s” không phải số nguyên từ 0 trở lên.", "Row %s: “%.40s” is not a whole number of 0 or more.", row.Code, text)
-		case n > 1 && report.ManualFigure{Line: row}.CountsCommunes():
+		case n > 1 && !ofProvince && report.ManualFigure{Line: row}.CountsCommunes():
 			d.refuse(row.Code, "Dòng %s đếm số xã: chỉ ghi 0 hoặc 1.", "Row %s counts communes: write 0 or 1.", row.Code)
 		default:
 			d.totals[row.Formula] = n

@@ -50,7 +50,7 @@ func (p *province) subtractEarlier(ctx context.Context, d *draft) {
 	}
 	if d.Rows == 0 { // no answer would leave anything to save
 		d.Hold = HoldMissing
-		d.refuse("", "Trừ các kỳ trước thì không còn số nào. Hãy hỏi lại xã.", "Each difference from the earlier periods is negative or unknown. Ask the commune.")
+		d.refuse("", "Trừ các kỳ trước thì không còn số nào. Hãy hỏi lại %s.", "Each difference from the earlier periods is negative or unknown. Ask the %s.", p.sender())
 		return
 	}
 	d.Subtracted = true

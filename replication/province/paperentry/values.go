@@ -71,8 +71,8 @@ func (in *intake) readValues(d *draft, s source) {
 		d.ask("", "Tệp giống biểu %s, nhưng %s dùng biểu %s. Có đúng kỳ không?",
 			"The file looks like form %s, but %s has form %s. Is the period right?", v.Numbering, formtotals.PeriodName(d.Months), own.Form)
 	case foreign >= 0 && s.column.Place == "": // an outdated form gives the same numbers to other rows
-		d.ask("", "Biểu %s của kỳ này không có “%s”. Xã có dùng đúng mẫu không?",
-			"This period's form %s has no row “%s”. Did the commune use the right form?", own.Form, skipped[foreign].Text)
+		d.ask("", "Biểu %s của kỳ này không có “%s”. Hãy hỏi lại %s: có dùng đúng mẫu không?",
+			"This period's form %s has no row “%s”. Did the %s use the right form?", own.Form, skipped[foreign].Text, in.sender())
 	}
 	if i := slices.IndexFunc(skipped, func(k formtotals.Skipped) bool { return k.Why == formtotals.SkipRepeated }); i >= 0 {
 		d.refuse("", "Hàng %d của tệp: “%s” đã có số khác ở trên.", "Line %d of the file: “%s” has another value above.", skipped[i].Line, skipped[i].Text)
@@ -102,7 +102,7 @@ func (in *intake) readUnclear(d *draft, s source) {
 		v = s.form.Values(s.column, layout.Rows, forms)
 	}
 	read := draft{layout: layout, values: v.Text}
-	read.parse()
+	read.parse(in.ofProvinces())
 	read.setFigures(nil)
 	d.Figures = read.Figures
 	d.Dashes = len(v.Dashes)

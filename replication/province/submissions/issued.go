@@ -95,6 +95,9 @@ func (s *Sum) Only(codes []string) (*Sum, error) {
 	only.Parts = slices.DeleteFunc(slices.Clone(s.Parts), func(p report.StationSummary) bool { return !slices.Contains(codes, p.Unit) })
 	only.Cover = new(coverOf(s.Cover.States.Level, land, states, codes))
 	only.Cover.Basis, only.Cover.Edition = s.Cover.Basis, s.Cover.Edition
+	isOther := func(c report.Commune) bool { return !slices.Contains(codes, c.Code) }
+	only.Cover.Provisional = slices.DeleteFunc(slices.Clone(s.Cover.Provisional), isOther)
+	only.Cover.PaperUnused = slices.DeleteFunc(slices.Clone(s.Cover.PaperUnused), isOther)
 	only.noteEditions()
 	return only, nil
 }

@@ -40,8 +40,12 @@ func (r *provinceReader) totalOf(layout report.Layout, q Query) (provinceTotal, 
 // coversProvince reports whether t is complete for the whole province. A hub without the list of communes calls
 // the few that it knows complete. The margin allows for mergers.
 func (r *provinceReader) coversProvince(t provinceTotal) bool {
-	n := t.communes.Total()
-	return n > 0 && t.communes.Reported() == n && 10*n >= 9*r.Communes
+	return t.communes.Reported() == t.communes.Total() && r.coversMost(t)
+}
+
+// coversMost reports whether t has figures of nine tenths of the province's communes.
+func (r *provinceReader) coversMost(t provinceTotal) bool {
+	return 10*t.communes.WithFigures() >= 9*max(1, t.communes.Total(), r.Communes)
 }
 
 // A spanSet holds the reports from which a period of a province on paper is added up.
@@ -148,7 +152,11 @@ func (s *spanSet) fill(row *report.Row, line report.LayoutRow, isStock bool, m r
 			if !ok || needsOwnForm && f.Months() != m || row.Formula == "start" && f.From != m.From {
 				return 0, false
 			}
-			return value(n, s.fromHub[f.Months()]), true
+			hub := s.fromHub[f.Months()]
+			if isStock && hub.report != nil && !s.r.coversMost(hub) { // a pilot's population does not fit the province's events
+				return 0, false
+			}
+			return value(n, hub), true
 		}}
 		return rule.choose(territory{code: s.r.Code, forms: s.forms}, span)
 	}

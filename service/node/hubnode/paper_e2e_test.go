@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/service/node/hubnode/hubcommands"
+	"tramxa/service/node/office/papercmd"
 	"tramxa/service/node/process/op"
 )
 
@@ -46,7 +46,7 @@ func TestPaperCommands(t *testing.T) {
 		{"enter", march + "&confirm=true", []string{"23764/Ia Dêr", "1=4"}, true, "saved 2026-03 23764/Ia Dêr"},
 		{"withdraw", march, []string{"23764/ia der"}, true, "withdrawn"},
 	} {
-		all := hubcommands.PaperCommand.Sub
+		all := papercmd.HubCommand.Sub
 		o := all[slices.IndexFunc(all, func(o op.Op) bool { return strings.HasPrefix(o.Use, tt.command) })]
 		m := must(o.NewMessage(op.Client{}, must(url.ParseQuery(tt.flags)), tt.args))
 		response := httptest.NewRecorder()

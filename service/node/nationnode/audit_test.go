@@ -3,7 +3,9 @@
 package nationnode
 
 import (
+	"encoding/base64"
 	"errors"
+	"regexp"
 	"testing"
 
 	"tramxa/replication/nation"
@@ -57,6 +59,23 @@ func TestEveryChangeIsAudited(t *testing.T) {
 	w.Command("POST /v1/match", "", "matching.run")
 	w.Page("POST /di-cu", "", "matching.run")
 
+	asBody := func(file []byte) string { return `[{"data":"` + base64.StdEncoding.EncodeToString(file) + `"}]` }
+	w.Command("POST /v1/paper/enter?commune=38&period=2026-03&value=1%3D4", "", "paper.enter")
+	w.Page("POST /bao-cao-giay/nhap", "xa=38&ky=2026-03&ban=1&so.1=5", "paper.correct")
+	w.Command("POST /v1/paper/withdraw?commune=38&period=2026-03", "", "paper.withdraw")
+	w.Command("POST /v1/paper/restore?commune=38&period=2026-03", "", "paper.restore")
+	w.Page("POST /bao-cao-giay/rut", "xa=38&ky=2026-03", "paper.withdraw")
+	sheet := []byte("STT,Số lượng\n1,7\n")
+	w.Command("POST /v1/paper/import?province=38&period=2026-04", asBody(sheet), "paper.enter")
+	upload := regexp.MustCompile(`name="lan-tai" value="(\w+)"`).FindSubmatch(w.Upload("POST /bao-cao-giay/tep", sheet))
+	w.Page("POST /bao-cao-giay/luu", "xa.0.0=38&ky.0.0=2026-05&lan-tai="+string(upload[1]), "paper.enter")
+	running := []byte("Từ tháng 4 đến tháng 6 năm 2026\nSTT,Số lượng\n1,20\n")
+	w.Command("POST /v1/paper/import?province=38&period=2026-06", asBody(running), "paper.enter")
+	w.Page("POST /bao-cao-giay/nhap", "xa=38&ky=2026-05&ban=1&so.1=5", "paper.correct")
+	w.Command("POST /v1/paper/subtract?commune=38&period=2026-06", "", "paper.correct")
+	w.Page("POST /bao-cao-giay/rut", "xa=38&ky=2026-05", "paper.withdraw")
+	w.Page("POST /bao-cao-giay/luy-ke", "xa=38&ky=2026-06&dung=all&giu=1", "paper.keep")
+
 	database, err := postgres.Config(server.URL("postgres"), "test")
 	check(err)
 	feed, err := postgres.Connect(ctx, database)
@@ -86,6 +105,7 @@ func TestEveryChangeIsAudited(t *testing.T) {
 
 	const figures = "needs a province's figures; "
 	w.Finish(map[string]string{
+		"POST /bao-cao-giay/tep":   "only reads",
 		"POST /v1/access/list":     "only reads",
 		"POST /ban-do/ranh-gioi":   figures + "the page is checked in localui/dashboard",
 		"POST /co-quan/du-lieu-mo": figures + "its entry is checked in localui/dashboard",

@@ -28,6 +28,7 @@ func (n *Node) routes(handle func(string, control.HandlerFunc)) {
 	op.Server{Node: n, Handle: handle}.Register(StatusCommand, AcceptKeyCommand, RegionsCommand, MatchCommand, MigrationCommand)
 	op.Server{Node: n, Handle: handle, Explain: accessError}.Register(AccessCommand)
 	n.registerOffice(handle)
+	n.registerPaper(handle)
 	staffctl.Handlers{
 		Accounts: n.accounts, Store: n.Store, Node: "nation",
 		Flush: func(ctx context.Context) { _ = n.Staff.Flush(ctx) }, // the entries stay queued

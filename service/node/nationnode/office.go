@@ -13,10 +13,13 @@ import (
 	"tramxa/replication/nation"
 	"tramxa/replication/province/editions"
 	"tramxa/replication/province/figures"
+	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 	"tramxa/service/node/office/officeapi"
+	"tramxa/service/node/office/papercmd"
 	"tramxa/service/node/process/cliout"
 	"tramxa/service/node/process/control"
+	"tramxa/service/node/process/op"
 )
 
 // registerOffice adds the routes of the commands that show figures.
@@ -61,6 +64,20 @@ func (n *Node) registerOffice(handle func(string, control.HandlerFunc)) {
 			return err
 		})
 	})
+}
+
+// registerPaper adds the routes of 'nation paper'.
+func (n *Node) registerPaper(handle func(string, control.HandlerFunc)) {
+	refreshed := func(pattern string, h control.HandlerFunc) {
+		handle(pattern, func(w http.ResponseWriter, r *http.Request) error {
+			if _, err := n.Figures.Refresh(r.Context()); err != nil {
+				return err
+			}
+			return h(w, r)
+		})
+	}
+	server := papercmd.Server{Office: n.Figures.PaperOffice(), Console: staff.AtConsole}
+	op.Server{Node: server, Handle: refreshed, Explain: papercmd.Explain}.Register(papercmd.NationCommand)
 }
 
 // scopeOf returns the scope that the parameters province, region and by-region select.

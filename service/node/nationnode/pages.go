@@ -32,6 +32,7 @@ func (n *Node) newTier() (*hubpages.Tier, error) {
 	tier, err := hubpages.NewTier(o)
 	if err == nil {
 		tier.AddMigration(n.Matcher)
+		tier.AddPaper(n.Figures.PaperOffice())
 	}
 	return tier, err
 }

@@ -1,4 +1,4 @@
-package hubcommands
+package papercmd
 
 import (
 	"cmp"
@@ -14,10 +14,10 @@ import (
 	"tramxa/service/node/process/op"
 )
 
-type paperImport struct {
+// ImportFlags are the parameters of an import, for embedding in a request.
+type ImportFlags struct {
 	PaperFlags
 	Paths   []string          `arg:""`
-	Commune string            `name:"commune" help:"the commune's {code}, whatever the file says; only with one file"`
 	Period  string            `name:"period" help:"the {period}: 2026-03, 2026-Q1 or 2026"`
 	Preview bool              `name:"preview" help:"check the files, but save nothing"`
 	Files   []paperentry.File `body:""`
@@ -34,7 +34,7 @@ var (
 	runningAnswers = map[string]paperentry.YesNo{"yes": paperentry.Yes, "no": paperentry.No}
 )
 
-func (q *paperImport) pointing() (formtotals.Pointing, error) {
+func (q *ImportFlags) pointing() (formtotals.Pointing, error) {
 	p := formtotals.Pointing{HeaderRow: q.HeaderRow, Columns: make(map[string]string), Lines: make(map[string]string)}
 	for _, arg := range q.Rows {
 		i := strings.LastIndex(arg, "=")
@@ -53,7 +53,7 @@ func (q *paperImport) pointing() (formtotals.Pointing, error) {
 	return p, nil
 }
 
-func (q *paperImport) checkFlags() error {
+func (q *ImportFlags) checkFlags() error {
 	switch {
 	case q.Dash != "" && dashAnswers[q.Dash] == "":
 		return cliout.Usagef("--dash takes zero or unknown")
@@ -66,8 +66,23 @@ func (q *paperImport) checkFlags() error {
 	return err
 }
 
-// Prepare reads the files, because the node may have no access to them.
-func (q *paperImport) Prepare(op.Client) error {
+type communeImport struct {
+	ImportFlags
+	Commune string `name:"commune" help:"the commune's {code}, whatever the file says; only with one file"`
+}
+
+type provinceImport struct {
+	ImportFlags
+	Province string `name:"province" help:"the province's {code}, whatever the file says; only with one file"`
+}
+
+func (q *communeImport) Prepare(op.Client) error { return q.readFiles("--commune", q.Commune) }
+
+func (q *provinceImport) Prepare(op.Client) error { return q.readFiles("--province", q.Province) }
+
+// readFiles runs in the client, because the node may have no access to the files. code is the value of the flag
+// that names their sender.
+func (q *ImportFlags) readFiles(flag, code string) error {
 	if err := q.checkFlags(); err != nil {
 		return err
 	}
@@ -86,8 +101,8 @@ func (q *paperImport) Prepare(op.Client) error {
 	if len(names) == 0 {
 		return cliout.Usagef("there are no files to import")
 	}
-	if q.Commune != "" && len(names) > 1 {
-		return cliout.Usagef("--commune takes only one file")
+	if code != "" && len(names) > 1 {
+		return cliout.Usagef("%s takes only one file", flag)
 	}
 	left := int64(paperentry.MaxBytes)
 	for _, name := range names {
@@ -97,7 +112,7 @@ func (q *paperImport) Prepare(op.Client) error {
 		}
 		data, err := bounded.ReadAll(f, left, paperentry.ErrTooMany)
 		if err := cmp.Or(err, f.Close()); err != nil {
-			return paperError(err)
+			return Explain(err)
 		}
 		left -= int64(len(data))
 		q.Files = append(q.Files, paperentry.File{Name: filepath.Base(name), Data: data})
@@ -105,7 +120,15 @@ func (q *paperImport) Prepare(op.Client) error {
 	return nil
 }
 
-func (h Province) importPaper(ctx context.Context, q paperImport) (_ []paperentry.Result, err error) {
+func (s Server) importCommunes(ctx context.Context, q communeImport) ([]paperentry.Result, error) {
+	return s.importPaper(ctx, q.ImportFlags, q.Commune)
+}
+
+func (s Server) importProvinces(ctx context.Context, q provinceImport) ([]paperentry.Result, error) {
+	return s.importPaper(ctx, q.ImportFlags, q.Province)
+}
+
+func (s Server) importPaper(ctx context.Context, q ImportFlags, code string) (_ []paperentry.Result, err error) {
 	u := paperentry.Upload{Files: q.Files, Received: q.Received, Preview: q.Preview, ZeroDashes: dashAnswers[q.Dash]}
 	pointing, err := q.pointing()
 	if err != nil {
@@ -115,15 +138,15 @@ func (h Province) importPaper(ctx context.Context, q paperImport) (_ []paperentr
 		u.Point = func(*paperentry.Sheet) (formtotals.Pointing, bool) { return pointing, true }
 	}
 	if q.Period != "" {
-		if u.Months, err = h.paperMonths(q.Period); err != nil {
+		if u.Months, err = s.paperMonths(q.Period); err != nil {
 			return nil, err
 		}
 	}
 	u.Collecting = u.Months
-	answer := paperentry.Answer{Commune: q.Commune, Confirm: q.confirmation(), Running: runningAnswers[q.Running]}
-	if q.Commune != "" {
+	answer := paperentry.Answer{Commune: code, Confirm: q.confirmation(), Running: runningAnswers[q.Running]}
+	if code != "" {
 		answer.Months = u.Months
 	}
 	u.Answer = func(string) paperentry.Answer { return answer }
-	return paperentry.Import(ctx, paperentry.AtHub(h.Hub), h.Console, u)
+	return paperentry.Import(ctx, s.Office, s.Console, u)
 }

@@ -1,4 +1,4 @@
-package hubcommands
+package papercmd
 
 import (
 	"cmp"
@@ -14,7 +14,7 @@ import (
 	"tramxa/service/node/process/op"
 )
 
-func showPaperResults(w io.Writer, results []paperentry.Result) error {
+func (l level) showResults(w io.Writer, results []paperentry.Result) error {
 	isPreview := slices.ContainsFunc(results, func(r paperentry.Result) bool { return r.State == paperentry.Ready })
 	if isPreview {
 		smallsort.StableFunc(results, func(a, b paperentry.Result) int {
@@ -31,7 +31,7 @@ func showPaperResults(w io.Writer, results []paperentry.Result) error {
 		if r.Unread > 0 {
 			fmt.Fprintln(w, "  If an unused line is a row of the form, name that row, as in --row '21=Số người tảo hôn'.")
 		}
-		if hint := paperHint(r); hint != "" {
+		if hint := l.hint(r); hint != "" {
 			fmt.Fprintf(w, "  %s\n", hint)
 		}
 		for _, f := range r.Warnings {
@@ -40,13 +40,13 @@ func showPaperResults(w io.Writer, results []paperentry.Result) error {
 		if r.Doubt != nil {
 			hintAtAnswer(w, r.Doubt)
 		}
-		warnOfRechecks(w, r.Rechecks)
+		l.warnOfRechecks(w, r.Rechecks)
 		if r.State.NeedsUser() {
 			open++
 		}
 	}
 	hasDashes := slices.ContainsFunc(results, func(r paperentry.Result) bool { return r.Dashes > 0 && r.Warnings != nil })
-	if hasDashes && op.Request[paperImport](w).Dash == "" {
+	if hasDashes && l.dash(w) == "" {
 		fmt.Fprintln(op.Stderr(w), "hint: if a dash means none, repeat with --dash zero")
 	}
 	if open > 0 {
@@ -78,28 +78,29 @@ func paperFigures(r paperentry.Result) string {
 
 var holdHints = map[paperentry.Hold]string{
 	paperentry.HoldLayout:   "Point at its columns, as in --header-row 5 --column B=label --column D=value.",
-	paperentry.HoldUnfilled: "If the zeros are right, use 'hub paper enter'.",
 	paperentry.HoldMissing:  "If the values are this period's alone, repeat with --running no.",
 	paperentry.HoldRunning:  "Repeat with --running yes or --running no.",
 	paperentry.HoldNegative: "If so, repeat with --running yes. If the values are this period's alone, use --running no.",
 }
 
-func paperHint(r paperentry.Result) string {
+func (l level) hint(r paperentry.Result) string {
 	switch {
 	case !r.State.NeedsUser():
 		return ""
+	case r.Hold == paperentry.HoldUnfilled:
+		return "If the zeros are right, use '" + l.server + " paper enter'."
 	case r.Hold != "":
 		return holdHints[r.Hold]
 	case r.State == paperentry.Unclear:
-		return "Import this file with --commune and --period."
+		return "Import this file with --" + l.sender + " and --period."
 	case r.State == paperentry.Unconfirmed:
 		return "If so, repeat with --confirm."
 	}
 	return ""
 }
 
-func warnOfRechecks(w io.Writer, list []paperentry.Recheck) {
+func (l level) warnOfRechecks(w io.Writer, list []paperentry.Recheck) {
 	for _, q := range list {
-		fmt.Fprintf(op.Stderr(w), "warning: %s\nhint: tramxa hub paper subtract %q --period %s [--keep]\n", q.En, q.Commune, q.Period)
+		fmt.Fprintf(op.Stderr(w), "warning: %s\nhint: tramxa %s paper subtract %q --period %s [--keep]\n", q.En, l.server, q.Commune, q.Period)
 	}
 }

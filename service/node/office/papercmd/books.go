@@ -1,4 +1,4 @@
-package hubcommands
+package papercmd
 
 import (
 	"context"
@@ -12,11 +12,11 @@ import (
 	"tramxa/service/node/process/op"
 )
 
-func (h Province) listBookStarts(ctx context.Context, _ struct{}) ([]paperentry.BookStart, error) {
-	return paperentry.ListBookStarts(ctx, paperentry.AtHub(h.Hub))
+func (s Server) listBookStarts(ctx context.Context, _ struct{}) ([]paperentry.BookStart, error) {
+	return paperentry.ListBookStarts(ctx, s.Office)
 }
 
-func (h Province) setBookStart(ctx context.Context, q struct {
+func (s Server) setBookStart(ctx context.Context, q struct {
 	Commune string `name:"commune" arg:""`
 	When    string `name:"when" arg:""`
 }) (paperentry.BookStart, error) {
@@ -29,11 +29,10 @@ func (h Province) setBookStart(ctx context.Context, q struct {
 		}
 		rule, from = paperentry.FromMonth, month
 	}
-	office := paperentry.AtHub(h.Hub)
-	if err := paperentry.SetBookStart(ctx, office, h.Console, q.Commune, rule, from); err != nil {
+	if err := paperentry.SetBookStart(ctx, s.Office, s.Console, q.Commune, rule, from); err != nil {
 		return paperentry.BookStart{}, err
 	}
-	return paperentry.ReadBookStart(ctx, office, q.Commune)
+	return paperentry.ReadBookStart(ctx, s.Office, q.Commune)
 }
 
 var bookRuleTexts = map[paperentry.BookRule]string{
@@ -73,3 +72,15 @@ func warnOfDoubt(w io.Writer, d *submissions.Doubt) {
 func hintAtAnswer(w io.Writer, d *submissions.Doubt) {
 	fmt.Fprintf(op.Stderr(w), "hint: the commune is incomplete until you run 'tramxa hub paper book-from %s WHEN' with a month, always or not-yet\n", d.Commune.Code)
 }
+
+// bookCommands are the subcommands that only a hub has.
+var bookCommands = []op.Op{{
+	Use: "books", Short: "List from when the communes' books count", Example: "--dir hub",
+	Long:  "List the decisions of 'hub paper book-from', and warn of each book whose population differs by a tenth from a paper report.",
+	Route: "GET /v1/paper/books", JSONWarns: true, Action: op.Do(Server.listBookStarts, showBookStarts),
+}, {
+	Use: "book-from COMMUNE WHEN", Short: "Set the month from which a commune's book counts", Example: "23764 2026-07 --dir hub\n23764 not-yet --dir hub",
+	Long: "Set the month from which a commune's book counts. Before it, only the commune's paper reports do.\n" +
+		"WHEN is a month, always, not-yet for a pilot, or unset to remove the decision.",
+	Route: "POST /v1/paper/book-from", JSONWarns: true, Action: op.Do(Server.setBookStart, showBookStart),
+}}
