@@ -72,6 +72,16 @@ func SetDefault(sub *cobra.Command) {
 	}
 }
 
+// DefaultOf returns the subcommand that cmd runs by default, or cmd if it has none.
+func DefaultOf(cmd *cobra.Command) *cobra.Command {
+	for _, sub := range cmd.Commands() {
+		if strings.HasSuffix(sub.Short, defaultSuffix) {
+			return sub
+		}
+	}
+	return cmd
+}
+
 // AllowArgFirst lets the first argument of cmd precede the name of a subcommand, so that
 // "station 7 close" means "station close 7".
 func AllowArgFirst(cmd *cobra.Command) { cmd.Annotations = map[string]string{argFirstKey: "true"} }

@@ -156,6 +156,7 @@ func (c Call) send(ctx context.Context, node *control.Client, m *op.Message, o o
 // Strict makes the subcommands of cmd reject the flags that their help leaves out, and returns cmd.
 func Strict(cmd *cobra.Command) *cobra.Command {
 	cmd.PersistentPreRunE = func(sub *cobra.Command, _ []string) (err error) {
+		sub = cli.DefaultOf(sub)
 		cmd.PersistentFlags().VisitAll(func(g *pflag.Flag) {
 			if t, ok := g.Value.(*textFlag); ok && t.values != nil && !slices.Contains(strings.Fields(t.users), sub.Name()) {
 				err = cliout.Usagef("%s does not take --%s", sub.Name(), g.Name)
