@@ -76,6 +76,9 @@ func (c Cover) Lacking() []Commune {
 	return slices.DeleteFunc(slices.Clone(c.Missing), c.completeOnPaper)
 }
 
+// IsProvisional reports whether a sum lacks a part, or has the figures of a province that has not signed them.
+func (c Cover) IsProvisional() bool { return c.Lacks("") || len(c.Provisional) > 0 }
+
 // Lacks reports whether [Cover.Lacking] lists the part code, or any part if code is "".
 func (c Cover) Lacks(code string) bool {
 	return slices.ContainsFunc(c.Missing, func(m Commune) bool { return (code == "" || m.Code == code) && !c.completeOnPaper(m) })

@@ -13,8 +13,22 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
+	"tramxa/localui/printout/document/documenttest"
 	"tramxa/localui/printout/dsx"
 )
+
+func TestTitleSaysThatAProvinceHasNotSigned(t *testing.T) {
+	first := population.MonthPeriod(2026, 1)
+	total := paper(t, "01-DSX", first, first).Report
+	for want, edition := range map[string]*report.CoverEdition{"(số liệu tạm tính, chưa chốt)": nil, "(có số liệu tạm tính)": {Number: 1}} {
+		total.Cover = &report.Cover{Provisional: []report.Commune{{Code: "52", Name: "Gia Lai"}}, Edition: edition}
+		var b strings.Builder
+		if err := dsx.ProvinceDocument(total, "Trung ương", nil).Write(&b); err != nil {
+			t.Fatal(err)
+		}
+		documenttest.Holds(t, documenttest.Pages(t, b.String())[0], want, "Tỉnh chưa ký, số liệu tạm tính: Gia Lai.")
+	}
+}
 
 // Each cell has a number that names its commune and row. It saves the PDF in TRAMXA_SHOTS if that is set.
 func TestAnnexHasEveryCellInOrder(t *testing.T) {

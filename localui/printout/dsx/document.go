@@ -39,7 +39,7 @@ func ProvinceDocument(r *report.Report, office string, columns []report.Comparis
 	if len(columns) < 2 {
 		columns = nil
 	}
-	d := &Document{Report: r, Office: office, Columns: columns, Draft: len(r.Cover.Lacking()) > 0, province: true}
+	d := &Document{Report: r, Office: office, Columns: columns, Draft: r.Cover.IsProvisional(), province: true}
 	if s := r.Signed; s != nil && r.Cover.Edition != nil {
 		d.Issue, d.Date = s.Issue, s.Date
 		d.Author, d.Head = s.Name(report.SignerMaker), s.Name(report.SignerOfficeHead)

@@ -68,10 +68,14 @@ func (p *Document) title() []string {
 	if p.Issue > 1 {
 		lines = append(lines, fmt.Sprintf("(phát hành lần %d)", p.Issue))
 	}
-	if c := p.Report.Cover; p.Draft && c != nil && c.Edition != nil {
-		lines = append(lines, "(chưa đủ số liệu)")
-	} else if p.Draft {
+	switch c := p.Report.Cover; {
+	case !p.Draft:
+	case c == nil || c.Edition == nil:
 		lines = append(lines, "(số liệu tạm tính, chưa chốt)")
+	case c.Lacks(""):
+		lines = append(lines, "(chưa đủ số liệu)")
+	default:
+		lines = append(lines, "(có số liệu tạm tính)")
 	}
 	return lines
 }
