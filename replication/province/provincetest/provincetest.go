@@ -4,6 +4,7 @@
 package provincetest
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"net"
@@ -54,7 +55,7 @@ func Open(t testing.TB, p *synthetic.Province) *Fixture {
 	t.Helper()
 	w := &Fixture{Province: p, t: t, next: make([]int, len(p.Places)), sent: make([]journal.Seq, len(p.Places))}
 	w.SetDay(p.First.First())
-	w.openHub()
+	w.openHub(nil)
 	var units []fsm.UnitRow
 	for _, place := range p.Places {
 		s := replicationtest.NewStation(journal.Station(place.Station), 1)
@@ -74,7 +75,8 @@ func (w *Fixture) must(err error) {
 	}
 }
 
-func (w *Fixture) openHub() {
+// openHub starts a hub, which is restored from the snapshot unless that is nil.
+func (w *Fixture) openHub(snapshot []byte) {
 	dir := w.t.TempDir()
 	ca, err := identity.CreateCA(filepath.Join(dir, "ca.key"))
 	w.must(err)
@@ -82,9 +84,14 @@ func (w *Fixture) openHub() {
 	w.must(err)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	w.must(err)
+	peers := []hub.Peer{{ID: "n1", Raft: l.Addr().String(), Link: "127.0.0.1:1"}}
+	if snapshot != nil {
+		_, err := hub.SeedNode(hub.SeedOptions{Dir: dir, Peers: peers, Lineage: hub.Lineage{1}}, bytes.NewReader(snapshot))
+		w.must(err)
+	}
 	const quick = 50 * time.Millisecond // a single node never loses leadership
-	w.Hub, err = hub.Open(hub.Options{Dir: dir, Node: node, Listener: l, Peers: []hub.Peer{{ID: "n1", Raft: l.Addr().String(), Link: "127.0.0.1:1"}},
-		Bootstrap: true, Timeouts: hub.Timeouts{Heartbeat: quick, Election: quick, Lease: quick, Commit: 5 * time.Millisecond},
+	w.Hub, err = hub.Open(hub.Options{Dir: dir, Node: node, Listener: l, Peers: peers,
+		Bootstrap: snapshot == nil, Timeouts: hub.Timeouts{Heartbeat: quick, Election: quick, Lease: quick, Commit: 5 * time.Millisecond},
 		BlockCache: 16 << 20, IndexCache: 8 << 20, ValueLogFile: 32 << 20, LogSegment: 4 << 20, Reserve: 64 << 20, Ballast: 1 << 20,
 		WatchDisk: -1, ProposeTimeout: time.Minute, RolloutEvery: time.Second, Now: w.Now})
 	w.must(err)

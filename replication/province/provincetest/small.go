@@ -17,7 +17,7 @@ func Empty(t testing.TB, communes int, first population.Period) *Fixture {
 	t.Helper()
 	w := &Fixture{Province: &synthetic.Province{First: first}, t: t}
 	w.SetDay(first.First())
-	w.openHub()
+	w.openHub(nil)
 	var units []fsm.UnitRow
 	for i := 1; i <= communes; i++ {
 		units = append(units, fsm.UnitRow{Code: fmt.Sprint(99000 + i), Kind: "xa", Name: fmt.Sprint("Thử ", i), Province: synthetic.ProvinceCode})
