@@ -19,13 +19,14 @@ import (
 
 // Nation publishes the open data of the nation, its regions and its provinces. It is safe for concurrent use.
 //
-// A province's rows are those that its hub would publish from the same data.
+// A province's rows are those that its hub would publish from the same data, unless the nation's report takes
+// the province from paper or from an edition.
 type Nation struct {
 	Store  docstore.Store
 	Scopes func(context.Context) ([]submissions.Scope, error) // see submissions.Archive.Scopes
 	Now    func() time.Time
 
-	Editions bool // take the provinces' totals from the signed reports and forms that have them
+	Editions bool // take the totals from the nation's edition, or else from those of the provinces
 }
 
 // Preview builds the open data file of a past year without publishing it.
@@ -66,11 +67,14 @@ func (n *Nation) Preview(ctx context.Context, m report.Months) (Edition, []byte,
 			return Edition{}, nil, fmt.Errorf("province %s: %w", s.Code, err)
 		}
 		i := slices.IndexFunc(official.Lines, func(l submissions.Line) bool { return l.Code == s.Code })
-		if i < 0 || official.Lines[i].Provisional && official.Cover.Edition == nil {
+		if i < 0 {
+			continue
+		}
+		l := official.Lines[i]
+		if official.Cover.Edition == nil && l.Edition == 0 && l.Communes.PaperProvinces == 0 {
 			continue
 		}
 		// The nation has only the total of an edition or of a form.
-		l := official.Lines[i]
 		delete(values, s.Code)
 		if hasFigures(l) {
 			values[s.Code] = communeOf(l, false).counts
@@ -116,15 +120,14 @@ func (n *Nation) Preview(ctx context.Context, m report.Months) (Edition, []byte,
 	return e, csv, err
 }
 
-// official returns the nation's signed or current report for m. It has no lines unless n.Editions is set.
+// official returns the nation's report for m. It has no lines if the year is older than the forms.
 func (n *Nation) official(ctx context.Context, whole submissions.Source, m report.Months) (*submissions.Sum, error) {
-	none := &submissions.Sum{Report: &report.Report{Cover: new(report.Cover)}}
-	if !n.Editions {
-		return none, nil
+	if n.Editions {
+		whole = editions.Office{Store: n.Store, Source: whole, Now: n.Now}.Signed()
 	}
-	sum, err := submissions.Aggregate(ctx, editions.Office{Store: n.Store, Source: whole, Now: n.Now}.Signed(), submissions.Query{Months: m})
-	if errors.Is(err, report.ErrLayout) || err == nil && sum.Form != m.Form() { // the year is older than the forms
-		return none, nil
+	sum, err := submissions.Aggregate(ctx, whole, submissions.Query{Months: m})
+	if errors.Is(err, report.ErrLayout) || err == nil && sum.Form != m.Form() {
+		return &submissions.Sum{Report: &report.Report{Cover: new(report.Cover)}}, nil
 	}
 	return sum, err
 }
