@@ -75,6 +75,9 @@ func TestEveryChangeIsAudited(t *testing.T) {
 	w.Command("POST /v1/paper/subtract?commune=38&period=2026-06", "", "paper.correct")
 	w.Page("POST /bao-cao-giay/rut", "xa=38&ky=2026-05", "paper.withdraw")
 	w.Page("POST /bao-cao-giay/luy-ke", "xa=38&ky=2026-06&dung=all&giu=1", "paper.keep")
+	w.Command("POST /v1/editions?period=2026-04&maker=Lan&head=Nam&incomplete=true", "", "report.sign")
+	seen := regexp.MustCompile(`name="da-xem" value="(\w+)"`).FindSubmatch(w.Get("/tong-hop/ky?ky=2026-04"))
+	w.Page("POST /tong-hop/ky?ky=2026-04", "lan=2&ly-do=sai tên&nguoi-lap=Hoa&thu-truong=Nam&da-xem="+string(seen[1]), "report.sign")
 
 	database, err := postgres.Config(server.URL("postgres"), "test")
 	check(err)
