@@ -91,6 +91,8 @@ var Nation = &Book{
 		"/bat-dau":       {"trung-uong", "Cài đặt"},
 		"/trang-thai":    {"trung-uong", "Sự cố"},
 		"/co-quan":       {"trung-uong", "Xem và công bố số liệu"},
+		"/bao-cao-giay":  {"trung-uong", "Tỉnh báo cáo giấy"},
+		"/tong-hop/ky":   {"trung-uong", "Ký báo cáo cả nước"},
 		"/dot":           {"trung-uong", "Đợt rà soát"},
 		"/vung":          {"trung-uong", "Các vùng"},
 		"/di-cu":         {"trung-uong", "Một người tính một lần"},
