@@ -43,7 +43,7 @@ var siteMap = []struct {
 		{path: "/tong-hop", key: "menu.rollup", periods: totalsPeriods, scoped: true, signed: true, when: func(h *hubPages) bool { return h.tier != nil }},
 		{path: "/tong-hop", key: "menu.rollup", periods: localui.AllPeriods, signed: true},
 		{path: editionpages.ListPath, key: "edition.list", periods: localui.Years},
-		{path: paperpages.Path, key: "onpaper.title", periods: formPeriods},
+		{path: paperpages.Path, key: "onpaper.title", periods: totalsPeriods},
 		{path: roundsPath, key: "rounds.title", scoped: true},
 		{path: "/ke-hoach", key: "yearplan.title", periods: localui.Years},
 		{path: qualitypages.ProgrammePath, key: "programme.menu", periods: localui.Years},

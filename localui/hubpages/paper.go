@@ -1,7 +1,6 @@
 package hubpages
 
 import (
-	"tramxa/localui"
 	"tramxa/localui/paperpages"
 	"tramxa/replication/province/paperentry"
 )
@@ -12,10 +11,5 @@ func (t *Tier) AddPaper(o paperentry.Office) { t.h.addPaper(o) }
 func (h *hubPages) addPaper(o paperentry.Office) {
 	h.paper = &o
 	pages := &paperpages.Pages{Site: h.Site, Office: o, Actor: actorOf, OfProvinces: h.tier != nil}
-	pages.Register(func(pattern string, need right, page localui.Handler) {
-		if pattern == "GET "+paperpages.Path {
-			page = orLastMonth(page)
-		}
-		h.handle(pattern, need, page)
-	})
+	pages.Register(h.handle)
 }

@@ -142,6 +142,9 @@ func (h *hubPages) sumPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		if b.Edition, err = h.editionState(r, v, a, sum); err != nil {
 			return err
 		}
+		if err := h.addYearBefore(r, &b, a); err != nil {
+			return err
+		}
 	case errors.Is(err, editions.ErrNoEdition):
 		b.Error = v.Text("edition.not_found")
 	case errors.Is(err, submissions.ErrNotSummarized):

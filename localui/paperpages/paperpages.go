@@ -14,8 +14,8 @@ import (
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
-	"tramxa/appliance/reporting/summary"
 	"tramxa/localui"
+	"tramxa/replication/province/paper"
 	"tramxa/replication/province/paperentry"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
@@ -60,7 +60,7 @@ func (p *Pages) Register(handle func(pattern string, need staff.Permission, h lo
 
 // months returns the period that the request names, or else the month that is due.
 func (p *Pages) months(r *http.Request) (report.Months, error) {
-	m, err := submissions.ParsePeriod(r.Form.Get("ky"), p.Office.Now())
+	m, err := paperentry.ParsePeriod(r.Form.Get("ky"), p.Office.Now())
 	if err != nil {
 		return m, localui.ErrNotFound
 	}
@@ -91,7 +91,11 @@ func (p *Pages) periods(w localui.Localizer, chosen report.Months) (options []lo
 	var all []report.Months
 	first, last := p.offered()
 	for month := last; month >= first; month-- {
-		all = append(all, summary.Ending(month)...)
+		for _, m := range slices.Backward(paper.PeriodsEnding(month)) {
+			if m.Form() != "" || paperentry.IsPastYear(m, last.First()) {
+				all = append(all, m)
+			}
+		}
 	}
 	if chosen.To != 0 && !slices.Contains(all, chosen) {
 		all = append(all, chosen)
@@ -120,6 +124,8 @@ type listBody struct {
 	Doubts           []DoubtView
 	Books            map[string]string // the decisions about books, by commune code
 	Decided          *paperentry.Line  // the commune about whose book the user has just decided
+	PastYear         bool              // the period takes the office's own total
+	BeforeMergers    bool
 	MayEnter         bool
 	OfProvinces      bool
 	Error            string
@@ -136,8 +142,10 @@ func (p *Pages) showList(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		return err
 	}
 	first, last := p.offered()
-	OfferForms(v, Path, m, first, last)
+	v.OfferPeriods(localui.PeriodChoice{Path: Path, Kinds: localui.AllPeriods &^ localui.Ranges, Shown: m, First: first, Last: last})
 	b := listBody{Period: m.String(), MayEnter: p.Actor(r, v).Role.May(staff.EnterReports), Error: message, OfProvinces: p.OfProvinces}
+	b.PastYear = paperentry.IsPastYear(m, last.First())
+	b.BeforeMergers = paperentry.BeginsBeforeMergers(m)
 	if b.Lines, err = paperentry.List(r.Context(), p.Office, m); err != nil {
 		return err
 	}
@@ -153,9 +161,11 @@ func (p *Pages) showList(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	b.Books = bookTags(v.Localizer, starts)
 	smallsort.Func(b.Lines, func(a, b paperentry.Line) int { return cmp.Compare(localui.SortKey(a.Name), localui.SortKey(b.Name)) })
 	for _, l := range b.Lines {
-		if l.Report != nil && !l.Report.Withdrawn {
+		switch {
+		case l.IsOwn():
+		case l.Report != nil && !l.Report.Withdrawn:
 			b.Entered++
-		} else if !l.HasFigures() && l.Merged.IsZero() && !l.IsPart() {
+		case !l.HasFigures() && l.Merged.IsZero() && !l.IsPart():
 			b.Missing++
 			b.Next = cmp.Or(b.Next, l.Code)
 		}

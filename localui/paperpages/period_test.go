@@ -46,15 +46,3 @@ func TestEveryActionKeepsThePeriod(t *testing.T) {
 		}
 	}
 }
-
-// The forms of quarters and years begin in 2026.
-func TestPickerOffersOnlyPeriodsWithAForm(t *testing.T) {
-	c := newClerk(t, provincetest.Empty(t, 2, january))
-	formless := regexp.MustCompile(`ky=2025(-Q\d)?"`)
-	for _, period := range []string{"2025-06", "2026-Q1", "2026"} {
-		c.get("/bao-cao-giay?ky=" + period)
-		if got := formless.FindAllString(c.page, -1); got != nil {
-			t.Errorf("%s: got the links %q, want no quarter or year before 2026", period, got)
-		}
-	}
-}

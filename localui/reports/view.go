@@ -28,6 +28,7 @@ type View struct {
 	Health        bool // health rows link to lists too
 	Changed       bool // the current counts differ from the signed ones
 	Compared      bool // the same months of the previous year are shown too
+	BeforeIsOwn   bool // the previous year is the total that the office has entered
 	NoData        bool // the months are before the book opened
 	Unfolded      bool // the tables of hamlets and ages are open
 	PartOfCommune bool

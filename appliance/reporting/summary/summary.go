@@ -86,6 +86,16 @@ type Body struct {
 	Changes  []Change             `json:"changes,omitempty"`
 	Calendar *calendar.Calendar   `json:"calendar,omitempty"`
 	Members  [][]indicator.Member `json:"members,omitempty"` // of Totals.Pools
+
+	OwnTotals []OwnTotal `json:"own_totals,omitempty"` // by last month, the longest first
+}
+
+// An OwnTotal is the total of a period of a past year, as the province has entered it.
+type OwnTotal struct {
+	From     population.Period `json:"from"`
+	To       population.Period `json:"to"`
+	Totals   map[string]int    `json:"totals"` // by the row's formula
+	Received population.Date   `json:"received"`
 }
 
 // Totals holds what indicators need of a month, within the borders of the day on which it was counted.

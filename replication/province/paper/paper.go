@@ -15,7 +15,7 @@ import (
 
 // A Report is one commune's 01-DSX, 02-DSX or 03-DSX.
 type Report struct {
-	Commune string            `json:"commune"` // its code at the end of the period, that of a commune that had merged by then, or a PartCode
+	Commune string            `json:"commune"` // its code at the end of the period, that of a commune that had merged by then, a PartCode, or Own
 	From    population.Period `json:"from"`
 	To      population.Period `json:"to"`
 	Layout  string            `json:"layout"`
@@ -59,8 +59,18 @@ func (r Report) AsSent() map[string]int {
 	return r.Totals
 }
 
-// Months returns the report's month, quarter or year.
+// Months returns the report's month, quarter or year, or the first six or nine months of a year.
 func (r Report) Months() report.Months { return report.Months{From: r.From, To: r.To} }
+
+// PeriodsEnding returns the periods of the reports that end in a month, in the order of their keys.
+func PeriodsEnding(month population.Period) (list []report.Months) {
+	for from := report.YearOf(month).From; from <= month; from++ {
+		if m := (report.Months{From: from, To: month}); m.TotalsForm() != "" {
+			list = append(list, m)
+		}
+	}
+	return list
+}
 
 // Reports holds the latest revision of each report under its [Key], including withdrawn reports.
 const Reports docstore.Collection[Report] = "paper-report"

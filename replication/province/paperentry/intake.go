@@ -178,7 +178,11 @@ func (in *intake) hasValuesOf(s source, r paper.Report) bool {
 
 // identify sets the commune and period of d, or asks for them.
 func (in *intake) identify(d *draft, s source) {
-	a := in.recall(d, s, in.answer(d.ID))
+	a := in.answer(d.ID)
+	if a.Commune == ownAlias {
+		a.Commune = paper.Own
+	}
+	a = in.recall(d, s, a)
 	period := s.form.Period(s.column, in.Months)
 	if a.BadPeriod {
 		period = formtotals.Period{}

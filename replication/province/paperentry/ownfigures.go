@@ -13,7 +13,7 @@ import (
 // The line is Closed if nothing is to come.
 func (p *province) ownFigures(ctx context.Context, v submissions.View, code string, m report.Months) *submissions.Line {
 	c, unknown := p.commune(code, m)
-	if _, err := p.layout(m); unknown != nil || err != nil || len(c.Stations) == 0 && !p.ofProvinces() {
+	if _, err := p.layout(m); unknown != nil || err != nil || c.IsOwn() || len(c.Stations) == 0 && !p.ofProvinces() {
 		return nil
 	}
 	sum, err := submissions.Official(ctx, v, submissions.Query{Months: m, Communes: []string{code}, NoPaper: !p.ofProvinces()})

@@ -29,6 +29,9 @@ func partOf(whole Commune, name string) Commune {
 // part returns a commune's part. It keeps the spelling of earlier reports, so that a part has one report for a period.
 func (p *province) part(code, name string, m report.Months) (Commune, *i18n.Error) {
 	whole, err := p.commune(code, m)
+	if whole.IsOwn() {
+		name = "" // it has no parts
+	}
 	name = strings.Join(strings.Fields(name), " ")
 	if paper.PartKey(name) == "" || len(name) > population.MaxFormer || !utf8.ValidString(name) ||
 		strings.ContainsFunc(name, func(r rune) bool { return r == '/' || unicode.IsControl(r) }) {

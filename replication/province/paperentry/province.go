@@ -14,7 +14,6 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/formtotals"
 	"tramxa/appliance/reporting/report"
-	"tramxa/appliance/reporting/summary"
 	"tramxa/replication/docstore"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/paper"
@@ -73,6 +72,7 @@ func communeOf(u borders.Unit) Commune {
 }
 
 // communes returns the communes at the end of m, and then those that have merged into them and the parts with reports.
+// In a past year, the office itself comes last.
 func (p *province) communes(m report.Months) []Commune {
 	if list, ok := p.maps[m]; ok {
 		return list
@@ -104,15 +104,24 @@ func (p *province) communes(m report.Months) []Commune {
 			list = append(list, partOf(list[i], name))
 		}
 	}
+	if IsPastYear(m, p.today) {
+		list = append(list, p.own())
+	}
 	p.maps[m] = list
 	return list
 }
 
 func (p *province) commune(code string, m report.Months) (Commune, *i18n.Error) {
+	if code == ownAlias {
+		code = paper.Own
+	}
 	for _, c := range p.communes(m) {
 		if c.Code == code {
 			return c, nil
 		}
+	}
+	if code == paper.Own {
+		return p.own(), i18n.NewError("Số tổng chỉ nhập cho các năm đã qua, để so sánh.", "An office's own total is taken only for past years, for comparison.")
 	}
 	if p.ofProvinces() {
 		return communeOf(borders.Unit{Code: code}),
@@ -127,8 +136,8 @@ func (p *province) commune(code string, m report.Months) (Commune, *i18n.Error) 
 
 // layout returns the layout in which the province sums the months m.
 func (p *province) layout(m report.Months) (report.Layout, *i18n.Error) {
-	l, err := summary.Period{Form: m.Form(), Months: m}.Layout(p.adopted)
-	if err != nil || m.Form() == "" {
+	l, err := submissions.PaperLayout(p.adopted, m)
+	if err != nil {
 		return l, i18n.Errorf("Không có biểu cho %s. Hãy chọn kỳ khác.", "There is no form for %s. Choose another period.", formtotals.PeriodName(m))
 	}
 	return l, nil

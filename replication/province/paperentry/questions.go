@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/formtotals"
 	"tramxa/appliance/reporting/report"
+	"tramxa/replication/province/paper"
 )
 
 // askAboutValues compares the new values of d with each other and with the commune's other reports.
@@ -48,7 +49,7 @@ func (p *province) askAboutValues(ctx context.Context, d *draft) {
 
 // askAboutPeriod asks about a new report of an old period, because clerks reuse a file and forget its title.
 func (p *province) askAboutPeriod(d *draft) {
-	if d.old.Found() || d.backlog {
+	if d.old.Found() || d.backlog || d.Commune.Code == paper.Own {
 		return
 	}
 	name := formtotals.PeriodName(d.Months)

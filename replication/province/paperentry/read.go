@@ -37,7 +37,7 @@ type Line struct {
 func (l Line) HasFigures() bool { return len(l.Stations) > 0 || l.Hub }
 
 // List returns the communes of a period. It includes those that have a report but have left the province's list,
-// so that the report can be withdrawn.
+// so that the report can be withdrawn, and the office's own total if there is one.
 func List(ctx context.Context, o Office, m report.Months) ([]Line, error) {
 	lines := []Line{}
 	err := view(ctx, o, func(p *province) error {
@@ -57,7 +57,7 @@ func List(ctx context.Context, o Office, m report.Months) ([]Line, error) {
 		}
 		return err
 	})
-	return lines, err
+	return slices.DeleteFunc(lines, func(l Line) bool { return l.IsOwn() && l.Report == nil }), err
 }
 
 // A Form is a commune's form for one period, with the values that the province has.

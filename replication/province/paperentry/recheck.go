@@ -11,7 +11,6 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/reporting/formtotals"
 	"tramxa/appliance/reporting/report"
-	"tramxa/appliance/reporting/summary"
 	"tramxa/replication/docstore"
 	"tramxa/replication/province/paper"
 	"tramxa/replication/province/staff"
@@ -112,7 +111,7 @@ func AddRechecks(ctx context.Context, o Office, m report.Months, lines []Line) e
 // laterPeriods returns the periods that end after m in the same year.
 func laterPeriods(m report.Months) (list []report.Months) {
 	for month := m.To + 1; month <= report.YearOf(m.To).To; month++ {
-		list = append(list, summary.Ending(month)...)
+		list = append(list, paper.PeriodsEnding(month)...)
 	}
 	return list
 }

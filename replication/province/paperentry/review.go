@@ -201,12 +201,16 @@ func (p *province) validate(d *draft) {
 	}
 	if d.Months.To > population.PeriodOf(p.today) {
 		d.refuse("", "Chưa đến kỳ báo cáo %s.", "It is too early for a report of %s.", formtotals.PeriodName(d.Months))
+	} else if d.Months.Form() == "" && !IsPastYear(d.Months, p.today) {
+		d.refuse("", "Năm nay hãy nhập từng quý. Báo cáo 6 tháng, 9 tháng chỉ nhập cho các năm đã qua.",
+			"Enter this year's quarters. Reports of six or nine months are taken only for past years.")
 	} else if day := d.received; !day.IsZero() && (day.Days() > p.today.Days() || population.PeriodOf(day) < d.Months.To) {
 		d.refuse("", "Ngày nhận phải từ %s đến hôm nay.", "The day of receipt must be between %s and today.", d.Months.To.First().Vi())
 	}
 	if day := commune.Merged; !day.IsZero() && day.Days() <= d.Months.From.First().Days() && !d.old.Found() {
 		d.ask("", "%s đã sáp nhập từ %s. Báo cáo này chỉ gồm phần xã cũ?", "%s merged on %s. Does this report cover only the former commune?", commune.Title(), day.Vi())
 	}
+	d.warnOfMergers(commune)
 	p.askAboutPart(d)
 	d.parse(p.ofProvinces())
 	for _, e := range formtotals.CheckParts(layout, d.totals) {
@@ -232,7 +236,7 @@ func (d *draft) parse(ofProvince bool) {
 		case text == "":
 		case !ok:
 			d.refuse(row.Code, "Dòng %s: “%.40s” không phải số nguyên từ 0 trở lên.", "Row %s: “%.40s” is not a whole number of 0 or more.", row.Code, text)
-		case n > 1 && !ofProvince && report.ManualFigure{Line: row}.CountsCommunes():
+		case n > 1 && !ofProvince && d.Commune.Code != paper.Own && report.ManualFigure{Line: row}.CountsCommunes():
 			d.refuse(row.Code, "Dòng %s đếm số xã: chỉ ghi 0 hoặc 1.", "Row %s counts communes: write 0 or 1.", row.Code)
 		default:
 			d.totals[row.Formula] = n

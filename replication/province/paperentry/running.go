@@ -9,7 +9,6 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/reporting/formtotals"
 	"tramxa/appliance/reporting/report"
-	"tramxa/appliance/reporting/summary"
 	"tramxa/replication/province/paper"
 )
 
@@ -40,6 +39,9 @@ func (p *province) subtractEarlier(ctx context.Context, d *draft) {
 	}
 	d.running = &paper.Running{Since: d.since, Totals: d.totals}
 	diff := p.difference(ctx, d.Commune.Code, d.Months, d.layout, d.running)
+	if diff.Missing != nil && p.keepRunningSpan(d) {
+		return
+	}
 	d.running.Difference = diff.Totals
 	d.totals = diff.Totals
 	d.Rows = len(d.totals)
@@ -94,7 +96,7 @@ func (p *province) awaitEarlier(d *draft) {
 		return
 	}
 	for month := d.running.Since; month < d.Months.From; month++ {
-		for _, m := range summary.Ending(month) {
+		for _, m := range paper.PeriodsEnding(month) {
 			for _, code := range p.predecessors(d.Commune.Code, month, d.Months.To) {
 				if earlier := p.drafts[paper.Key(code, m)]; earlier != nil && earlier.State == Unconfirmed {
 					d.State = Unconfirmed

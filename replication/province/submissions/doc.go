@@ -14,6 +14,7 @@
 // that gives each row and span of months one source. Only a hub applies it; the nation receives the results.
 // The province may postpone the month from which a book counts ([CountedBooks]). A book whose population
 // is far from that of a form raises a [Doubt].
+// An office's [OwnTotal] of a past year is kept apart from its sums.
 //
 // Only the leader receives the health information in a station's hello. It stores changes in
 // the collection "word", so every node reports the same reasons. The hub cannot distinguish a

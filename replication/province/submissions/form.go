@@ -12,7 +12,6 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/report"
-	"tramxa/appliance/reporting/summary"
 	"tramxa/replication/province/borders"
 )
 
@@ -121,7 +120,7 @@ func Official(ctx context.Context, v View, q Query) (*Sum, error) {
 }
 
 // Totals is like [Official], but chooses the form by [report.Months.TotalsForm]. It falls back to the usual
-// form, because the summaries of districts and older hubs hold no other, and the quarterly form begins in 2026.
+// form, because the summaries of districts and older hubs hold no other, and before 2026 only paper has it.
 func Totals(ctx context.Context, v View, q Query) (*Sum, error) {
 	if q.Form = q.Months.TotalsForm(); q.Form != q.Months.Form() {
 		sum, err := Official(ctx, v, q)
@@ -190,11 +189,7 @@ type countKey struct {
 // prepare selects the newest layout that any station has adopted, so that stations without the latest
 // circular do not hold back the sum.
 func (v communeView) prepare(q Query) (*aggregator, error) {
-	adopted, err := v.layouts()
-	if err != nil {
-		return nil, err
-	}
-	layout, err := summary.Period{Form: q.Form, Months: q.Months}.Layout(adopted)
+	layout, err := v.layoutOf(q)
 	if err != nil {
 		return nil, err
 	}

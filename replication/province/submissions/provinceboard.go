@@ -112,7 +112,7 @@ func provinceRow(p *provinceReader, b *Board, now time.Time) (row Row) {
 
 // paperTotal returns the province's share of the sum of a board's period, or zero if it has no paper reports then.
 func (r *provinceReader) paperTotal(m report.Months) (provinceTotal, error) {
-	forms, err := r.docs.forms(r.Code, m)
+	forms, err := r.paperForms(m)
 	if len(forms) == 0 {
 		return provinceTotal{}, err
 	}

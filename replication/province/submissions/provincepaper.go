@@ -22,7 +22,7 @@ func (r *provinceReader) totalOf(layout report.Layout, q Query) (provinceTotal, 
 	if err != nil || q.NoPaper || !report.IsForm(layout.Form) {
 		return fromHub, err
 	}
-	forms, err := r.docs.forms(r.Code, q.Months)
+	forms, err := r.paperForms(q.Months)
 	if err != nil || len(forms) == 0 {
 		return fromHub, err
 	}
@@ -58,7 +58,7 @@ type spanSet struct {
 
 // add chooses the reports for m, of which the hub has the sum t.
 func (s *spanSet) add(m report.Months, t provinceTotal) error {
-	forms, err := s.r.docs.forms(s.r.Code, m)
+	forms, err := s.r.paperForms(m)
 	if err != nil {
 		return err
 	}

@@ -12,7 +12,6 @@ import (
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
-	"tramxa/appliance/reporting/summary"
 	"tramxa/replication/docstore"
 	"tramxa/replication/province/borders"
 )
@@ -148,14 +147,9 @@ func (v *provincesView) coverage(land *borders.Map, m report.Months) ([]CommuneC
 
 // aggregate adds up the provinces' totals of the report that q selects, with a line for each chosen part.
 func (v *provincesView) aggregate(ctx context.Context, q Query) (*Sum, error) {
-	adopted, _ := v.layouts() // never fails
-	layout, err := summary.Period{Form: q.Form, Months: q.Months}.Layout(adopted)
-	if err != nil {
-		return nil, err
-	}
+	layout, err := v.layoutOf(q)
 	land := v.land(q.Months.To.Last())
-	_, err = report.Empty(layout, q.Months) // validates the months
-	if err := cmp.Or(err, checkSummarized(layout, q.Months, adopted, summary.HubPeriods), checkCodes(land, q.Communes)); err != nil {
+	if err := cmp.Or(err, checkCodes(land, q.Communes)); err != nil {
 		return nil, err
 	}
 	sum := &Sum{Report: report.Missing(layout, q.Months)}

@@ -34,7 +34,8 @@ func (r *provinceReader) hubTotal(layout report.Layout, q Query) (provinceTotal,
 		}
 	}
 	t, err := r.storedTotal(layout, q)
-	if t.report == nil && err == nil && isLongTotal(layout, q.Months) {
+	_, isEarly := earlyLayout(layout.Form, q.Months)
+	if t.report == nil && err == nil && (isLongTotal(layout, q.Months) || isEarly) {
 		t, err = r.totalFromQuarters(layout, q)
 	}
 	t.provisional = q.Editions && t.report != nil
@@ -134,7 +135,7 @@ func (r *provinceReader) storedTotal(layout report.Layout, q Query) (t provinceT
 }
 
 // totalFromQuarters returns six or nine months of a hub up to 0.6.0, which sends them only in the monthly form.
-// Its quarters supply the other rows, if those can be added over time.
+// Any hub does so with its books before 2026. Its quarters supply the other rows, if those can be added over time.
 func (r *provinceReader) totalFromQuarters(layout report.Layout, q Query) (provinceTotal, error) {
 	monthly, err := summary.Period{Form: report.Form01DSX, Months: q.Months}.Layout(r.adopted)
 	if err != nil {

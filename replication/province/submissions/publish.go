@@ -199,9 +199,11 @@ func (p *publication) addTotals(ctx context.Context) error {
 func (p *publication) describe(s *summary.Summary) error {
 	c, err1 := p.r.readCalendar()
 	changes, err2 := p.r.Changes()
-	if err := cmp.Or(err1, err2); err != nil {
+	own, err3 := p.ownTotals()
+	if err := cmp.Or(err1, err2, err3); err != nil {
 		return err
 	}
+	s.OwnTotals = own
 	s.Calendar, s.Layouts, s.Stations = &c, p.layouts, p.stations
 	for _, c := range changes {
 		change := summary.Change{Kind: string(c.Kind), Day: c.Day, To: summary.Unit(c.To), Founds: c.Founds, Station: c.Station}
@@ -303,6 +305,9 @@ func (p *publication) countBody(ctx context.Context, month population.Period, pe
 			b.totals = append(b.totals, cmp.Or(withPaper, sum).communeTotals(months)...)
 		}
 	}
+	if err := p.addEarlyPaper(ctx, &b, month); err != nil {
+		return b, err
+	}
 	for i := range p.stations {
 		k := &p.stations[i]
 		if p.senders[k.Station].Digest(month) == (summary.Digest{}) {
@@ -318,6 +323,28 @@ func (p *publication) countBody(ctx context.Context, month population.Period, pe
 		}
 	}
 	return b, nil
+}
+
+// addEarlyPaper adds the sums that end in month and take an earlyLayout. A nation of an earlier release asks
+// only for those in the monthly form.
+func (p *publication) addEarlyPaper(ctx context.Context, b *countedBody, month population.Period) error {
+	for _, m := range paper.PeriodsEnding(month) {
+		layout, ok := earlyLayout(m.TotalsForm(), m)
+		if !ok {
+			continue
+		}
+		early, err := p.r.sumsEarly(m)
+		if err == nil && early {
+			c := &aggregator{v: communeView{p.r}, months: m, layout: layout}
+			if err = c.findBooks(month.Last()); err == nil {
+				_, err = b.addPaper(ctx, c, m)
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // addPaper adds the sum of c with its paper reports as that of the months m, and returns it.

@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/reporting/summary"
 	"tramxa/replication/province/borders"
+	"tramxa/replication/province/paper"
 )
 
 // A Source supplies the figures of a territory. [FromHub] counts them from registers, and an [Archive] reads
@@ -36,6 +37,8 @@ type View interface {
 	coverage(land *borders.Map, m report.Months) ([]CommuneCoverage, error)
 	level() coverage.Level
 	layouts() ([]report.Layout, error)
+	// ownForms returns the office's own totals that end within m; see paper.Own.
+	ownForms(m report.Months) ([]paper.Report, error)
 	// rounds lists the province's rounds, and counts those that count selects.
 	rounds(ctx context.Context, count func(*Round) bool) ([]*Round, error)
 }
@@ -86,6 +89,9 @@ type bookReader interface {
 
 	// layouts returns the layouts of the stations' circulars.
 	layouts() ([]report.Layout, error)
+	// sumsEarly reports whether a sum of the months m takes its earlyLayout.
+	sumsEarly(m report.Months) (bool, error)
+	ownForms(m report.Months) ([]paper.Report, error)
 	// checkQuery returns an error if the reader has no reports for c.
 	checkQuery(c *aggregator) error
 	// carried reports whether carried totals supply the months of k before its register opened.

@@ -9,7 +9,6 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/province/paperentry"
 	"tramxa/replication/province/staff"
-	"tramxa/replication/province/submissions"
 	"tramxa/service/node/process/cliout"
 	"tramxa/service/node/process/op"
 )
@@ -38,12 +37,14 @@ var (
 // HubCommand is 'hub paper'.
 var HubCommand = hubLevel.command(op.Do(Server.importCommunes, hubLevel.showResults),
 	"Enter the forms 01-DSX, 02-DSX and 03-DSX of communes without a station.\nThe province's sums use them where a station's closed book and carried totals have no value.\n"+
-		"For a former commune that a book lacks, write COMMUNE as CODE/NAME.", bookCommands...)
+		"For a former commune that a book lacks, write COMMUNE as CODE/NAME.\n"+
+		"For the province's own total of a past year, which comparisons use, write COMMUNE as total.", bookCommands...)
 
 // NationCommand is 'nation paper'.
 var NationCommand = nationLevel.command(op.Do(Server.importProvinces, nationLevel.showResults),
 	"Enter the totals of provinces without a hub, in the rows of the forms 01-DSX, 02-DSX and 03-DSX.\n"+
-		"The nation's sums use them unless a hub's sum is complete. A sum of editions prefers the province's edition.")
+		"The nation's sums use them unless a hub's sum is complete. A sum of editions prefers the province's edition.\n"+
+		"For the country's own total of a past year, which comparisons use, write PROVINCE as total.")
 
 func (l level) command(importFiles op.Action, long string, more ...op.Op) op.Op {
 	arg := strings.ToUpper(l.sender)
@@ -86,9 +87,6 @@ func (l level) command(importFiles op.Action, long string, more ...op.Op) op.Op 
 func Explain(err error) error {
 	if e, ok := errors.AsType[*i18n.Error](err); ok {
 		return cliout.Usagef("%s", e.En)
-	}
-	if errors.Is(err, submissions.ErrPeriod) {
-		return cliout.Usagef("--period: %v", err)
 	}
 	return err
 }

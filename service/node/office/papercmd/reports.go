@@ -10,7 +10,6 @@ import (
 
 	"tramxa/appliance/reporting/report"
 	"tramxa/replication/province/paperentry"
-	"tramxa/replication/province/submissions"
 	"tramxa/service/node/process/cliout"
 	"tramxa/service/node/process/op"
 )
@@ -39,13 +38,13 @@ func (s Server) paperMonths(period string) (report.Months, error) {
 	if period == "" {
 		return report.Months{}, cliout.Usagef("--period is required, such as 2026-03, 2026-Q1 or 2026")
 	}
-	return submissions.ParsePeriod(period, s.Office.Now())
+	return paperentry.ParsePeriod(period, s.Office.Now())
 }
 
 func (s Server) listPaper(ctx context.Context, q struct {
 	Period string `name:"period" help:"the {period}: 2026-03, 2026-Q1 or 2026"`
 }) ([]paperentry.Line, error) {
-	m, err := submissions.ParsePeriod(q.Period, s.Office.Now())
+	m, err := paperentry.ParsePeriod(q.Period, s.Office.Now())
 	if err != nil {
 		return nil, err
 	}
