@@ -25,15 +25,36 @@ func (p *period) readLastYear(ctx context.Context) (err error) {
 		p.compared.To = min(p.compared.To, population.PeriodOf(p.today).Prev())
 	}
 	p.now, p.then, err = p.matchedLines(ctx, p.compared)
-	if isUnavailable(err) || errors.Is(err, report.ErrOptions) {
+	if err != nil && !isUnavailable(err) && !errors.Is(err, report.ErrOptions) {
+		return err
+	}
+	return p.readOwnTotal(ctx)
+}
+
+// readOwnTotal compares the whole sum with the total that the office has entered for the year before, unless all
+// parts can be compared. A sum that lacks places or months would look like a fall, so it keeps the parts.
+func (p *period) readOwnTotal(ctx context.Context) error {
+	if len(p.query.Communes) > 0 || len(p.now) == len(p.sum.Lines) {
 		return nil
 	}
-	return err
+	own, err := submissions.OwnTotal(ctx, p.source, reports.YearBefore(p.query.Months))
+	p.hasOwnTotal = own != nil
+	if cover := p.sum.Cover; own == nil || cover.Lacks("") || !cover.States.IsWhole(p.region.Name) {
+		return err
+	}
+	p.now = lines{{Report: p.sum.Report, Reported: true, Paper: p.sum.Cover.States.Paper > 0}}
+	p.then = lines{{Report: own, Reported: true, Paper: true}}
+	p.usesOwnTotal = true
+	return nil
 }
 
 // comparisonNote says how the changes from the year before are limited.
 func (p *period) comparisonNote() string {
 	switch {
+	case p.usesOwnTotal:
+		return "Mức tăng, giảm so với số tổng của cùng kỳ năm trước do đơn vị nhập."
+	case len(p.now) == 0 && p.hasOwnTotal:
+		return "Kỳ này chưa đủ số liệu của mọi nơi, nên chưa so sánh được với số tổng của cùng kỳ năm trước."
 	case len(p.now) == 0:
 		return "Chưa nơi nào đủ số liệu ở cả hai kỳ, nên các tổng số chưa so sánh được với cùng kỳ năm trước."
 	case p.compared != p.query.Months:
@@ -61,7 +82,7 @@ func (p *period) totalChange(item yearplan.Item) string {
 		return ""
 	}
 	text := reports.Change(now, then, item.Unit.Vi) + sinceLastYear
-	if parts < len(p.known) {
+	if parts < len(p.known) && !p.usesOwnTotal {
 		text += fmt.Sprintf(" ở %d %s so sánh được", parts, p.parts) + changeBase(item, float64(now), float64(then))
 	}
 	return text

@@ -43,6 +43,9 @@ type period struct {
 
 	plan         yearplan.Plan // zero if the territory cannot have one
 	sinceJanuary lines         // set if plan has targets
+
+	hasOwnTotal  bool // the office has entered its total of the year before
+	usesOwnTotal bool // now holds the whole sum, and then that total
 }
 
 // Period drafts an office's report on the sum that q selects. Its errors are those of [submissions.Aggregate].

@@ -36,3 +36,27 @@ func TestEnterLastYear(t *testing.T) {
 	c.get("/bao-cao-giay/doi-chieu?xa=99002&ky=2025-01..2025-06", "19.000", "120")
 	c.upload(files, "Đã có, không đổi: 2")
 }
+
+func TestSumPageShowsLastYear(t *testing.T) {
+	c := newClerk(t, provincetest.Empty(t, 2, january))
+	const page, births = "/tong-hop?ky=2026-Q1", "150 150 từ báo cáo giấy "
+	c.post(formPath, "xa=99001&ky=2026-Q1&so.2=21000&so.4=70", 200)
+	c.post(formPath, "xa=99002&ky=2026-Q1&so.2=19500&so.4=80", 200)
+	c.get(page)
+	if strings.Contains(c.page, "Cùng kỳ năm trước") {
+		t.Error("got a column for a year without figures, want none")
+	}
+
+	c.confirm("xa=99001&ky=2025-Q1&so.2=20800&so.4=66")
+	c.get(page, "Cùng kỳ năm trước", births+"66 chưa đủ")
+
+	c.post(formPath, "xa=00000&ky=2025-Q1&so.2=40000&so.4=130", 200)
+	c.get(page, "số tổng đã nhập", births+"130")
+	c.get(page+"&ban=ky", births+"130")
+	c.get(page+"&xa=99001", "70 70 từ báo cáo giấy 66")
+	c.wantTotal("2025-Q1", "births", 66)
+	c.wantTotal("2026-Q1", "births", 150)
+
+	c.confirm("xa=99002&ky=2025-Q1&so.2=19300&so.4=68")
+	c.get(page, births+"134")
+}

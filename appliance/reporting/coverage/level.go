@@ -62,6 +62,11 @@ func (l Level) Name(name string) i18n.Text {
 	return i18n.Text{Vi: strings.TrimSpace(noun.Vi + " " + name), En: strings.TrimSpace(noun.En + " " + name)}
 }
 
+// IsWhole reports whether every commune of the named territory has figures, so that [Counts.Title] says "the whole".
+func (c Counts) IsWhole(name string) bool {
+	return c.Level.Name(name).Vi != "" && c.WithFigures() >= c.Total() && c.CommunesJoined+c.CommunesPaperOnly >= c.Communes
+}
+
 // Title returns the name for a total over all parts of the named territory. It says "the whole" only if
 // every commune has figures. A province's name is "" if the hub has no list of communes, and so cannot
 // know how many are missing.

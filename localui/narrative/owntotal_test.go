@@ -1,0 +1,67 @@
+package narrative
+
+import (
+	"strings"
+	"testing"
+
+	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/synthetic"
+	"tramxa/localui/reports"
+	"tramxa/replication/docstore"
+	"tramxa/replication/fsm"
+	"tramxa/replication/province/paper"
+	"tramxa/replication/province/provincetest"
+)
+
+func TestAgainstTotalsOf2025(t *testing.T) {
+	w := provincetest.Empty(t, 2, year.From)
+	w.Today = year.To.Last().AddDays(10)
+	w.SetDay(w.Today)
+	must(t, w.Hub.AddUnits(t.Context(), []fsm.UnitRow{{Code: synthetic.ProvinceCode, Kind: "tinh", Name: "Thử"}}))
+	enter := func(code string, m report.Months, boys, girls, persons int) {
+		t.Helper()
+		totals := map[string]int{"births": boys + girls, "births.men": boys, "births.women": girls, "end": persons}
+		must(t, docstore.Write(t.Context(), w.Hub, paper.Report{Commune: code, From: m.From, To: m.To, Totals: totals}.Edit()))
+	}
+	want := func(phrases ...string) {
+		t.Helper()
+		text, _, _ := strings.Cut(textOf(t, w, year), "III. ")
+		for _, phrase := range phrases {
+			if !strings.Contains(text, phrase) {
+				t.Errorf("got a draft without %q, want it in:\n%s", phrase, text)
+			}
+		}
+	}
+	lastYear := reports.YearBefore(year)
+
+	enter(paper.Own, lastYear, 2200, 1800, 400000)
+	enter("99001", year, 1100, 1000, 210000)
+	want("chưa so sánh được với số tổng của cùng kỳ năm trước")
+
+	enter("99002", year, 1210, 1100, 194000)
+	enter("99001", lastYear, 1050, 950, 208000)
+	want("4.410 trẻ, tăng 410 trẻ", "404.000 người, tăng 4.000 người", "do đơn vị nhập", "giảm 12,2")
+
+	enter("99002", lastYear, 1150, 1050, 193000)
+	want("4.410 trẻ, tăng 210 trẻ", "404.000 người, tăng 3.000 người")
+}
+
+func TestHamletsBookLeavesCommuneIncomplete(t *testing.T) {
+	w := provincetest.Empty(t, 1, year.From)
+	book := w.Join(99001, year.From.First(), 60)
+	quarter := report.QuarterOf(year.From)
+	for month := quarter.From; month <= quarter.To; month++ {
+		book.Record(month, 1, 1)
+		book.Close(month)
+	}
+	w.Today = quarter.To.Last().AddDays(10)
+	const complete = "1/1 xã, phường đủ số liệu"
+	if text := textOf(t, w, quarter); !strings.Contains(text, complete) {
+		t.Fatalf("before the form: got a draft without %q, want it in:\n%s", complete, text)
+	}
+	form := paper.Report{Commune: "99001", From: quarter.From, To: quarter.To, Totals: map[string]int{"end": 21000, "births": 70}}
+	must(t, docstore.Write(t.Context(), w.Hub, form.Edit()))
+	if text := textOf(t, w, quarter); strings.Contains(text, complete) || !strings.Contains(text, reports.Provisional) {
+		t.Errorf("got a draft that calls a book of 60 persons complete, want a provisional one:\n%s", text)
+	}
+}
