@@ -107,6 +107,9 @@ func TestOwnTotalOfLastYear(t *testing.T) {
 	wantOwn(hub, "2025-01..2025-06", "150 - 20050 -")
 	wantOwn(hub, "2025", "none")
 	wantTotals(t, hub, "2025-Q2", report.Form02DSX, "3 3 100 -")
+	w.SetDay(in2026(5).Last())
+	wantTotals(t, nation(), "2025-Q2", report.Form01DSX, "3+ 3+ - -")
+	w.SetDay(in2026(6).First())
 	wantTotals(t, nation(), "2025-01..2025-06", report.Form02DSX, "150+ - 20050+ -")
 
 	fileTotal(t, documents, paper.Own, "2025-Q2", 300000, 100000000)

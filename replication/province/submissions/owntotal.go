@@ -94,10 +94,11 @@ func (r *provinceReader) paperForms(m report.Months) ([]paper.Report, error) {
 // ownTotalYears is the number of past years whose own totals a hub sends. It bounds the size of the newest summary.
 const ownTotalYears = 5
 
-// ownTotals returns the value of summary.Body.OwnTotals.
+// ownTotals returns the value of summary.Body.OwnTotals. It holds a total back until a year after its last month,
+// when comparisons need it: in January, last year's total must not stand in for the reports that are due.
 func (p *publication) ownTotals() (list []summary.OwnTotal, _ error) {
 	now := population.PeriodOf(p.today)
-	for month := population.MonthPeriod(now.Year()-ownTotalYears, 1); month < report.YearOf(now).From; month++ {
+	for month := population.MonthPeriod(now.Year()-ownTotalYears, 1); month <= now-12; month++ {
 		for _, m := range paper.PeriodsEnding(month) {
 			f, ok, err := paper.Get(p.r.v, paper.Own, m)
 			if err != nil {
