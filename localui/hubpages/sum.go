@@ -21,11 +21,13 @@ import (
 	"tramxa/localui"
 	"tramxa/localui/editionpages"
 	"tramxa/localui/narrative"
+	"tramxa/localui/paperpages"
 	"tramxa/localui/printout/document"
 	"tramxa/localui/printout/dsx"
 	"tramxa/localui/reports"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/editions"
+	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 )
 
@@ -42,6 +44,7 @@ type sumBody struct {
 	Hub     bool // the hub's own pages are available
 
 	Edition *editionpages.State // nil unless the server signs such a sum
+	Doubts  []paperpages.DoubtView
 
 	scope selection
 }
@@ -142,7 +145,7 @@ func (h *hubPages) sumPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		if b.Edition, err = h.editionState(r, v, a, sum); err != nil {
 			return err
 		}
-		if err := h.addYearBefore(r, &b, a); err != nil {
+		if err := cmp.Or(h.addYearBefore(r, &b, a), h.addDoubts(r, v, &b, a)); err != nil {
 			return err
 		}
 	case errors.Is(err, editions.ErrNoEdition):
@@ -182,6 +185,19 @@ func (h *hubPages) sumPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		return err
 	}
 	return h.Show(w, v, status, "sum", v.Text("sum.title", "period", b.Period), b)
+}
+
+// addDoubts adds the open questions that keep communes of b.Sum incomplete.
+func (h *hubPages) addDoubts(r *http.Request, v *localui.Visit, b *sumBody, q submissions.Query) error {
+	if !h.may(v, seeWork) || !slices.ContainsFunc(b.Sum.Lines, func(l submissions.Line) bool { return l.Doubted }) {
+		return nil
+	}
+	doubts, err := submissions.OpenDoubts(r.Context(), b.scope.Source, q.Months)
+	doubts = slices.DeleteFunc(doubts, func(d submissions.Doubt) bool {
+		return len(q.Communes) > 0 && !slices.Contains(q.Communes, d.Commune.Code)
+	})
+	b.Doubts = paperpages.DoubtViews(v.Localizer, doubts, q.Months, h.may(v, staff.EnterReports))
+	return err
 }
 
 // withoutMissingCommunes returns href, the link to the report of another period. It leads to the whole territory

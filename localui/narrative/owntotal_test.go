@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"tramxa/appliance/reporting/report"
-	"tramxa/appliance/synthetic"
 	"tramxa/localui/reports"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
@@ -14,13 +13,14 @@ import (
 )
 
 func TestAgainstTotalsOf2025(t *testing.T) {
-	w := provincetest.Empty(t, 2, year.From)
+	w := provincetest.Empty(t, 0, year.From)
+	units := []fsm.UnitRow{{Code: "99001", Kind: "xa", Name: "Thử 1", Province: "52"}, {Code: "99002", Kind: "xa", Name: "Thử 2", Province: "52"}}
+	must(t, w.Hub.AddUnits(t.Context(), units))
 	w.Today = year.To.Last().AddDays(10)
 	w.SetDay(w.Today)
-	must(t, w.Hub.AddUnits(t.Context(), []fsm.UnitRow{{Code: synthetic.ProvinceCode, Kind: "tinh", Name: "Thử"}}))
 	enter := func(code string, m report.Months, boys, girls, persons int) {
 		t.Helper()
-		totals := map[string]int{"births": boys + girls, "births.men": boys, "births.women": girls, "end": persons}
+		totals := map[string]int{"births": boys + girls, "births_male": boys, "births_female": girls, "end": persons}
 		must(t, docstore.Write(t.Context(), w.Hub, paper.Report{Commune: code, From: m.From, To: m.To, Totals: totals}.Edit()))
 	}
 	want := func(phrases ...string) {
@@ -40,10 +40,10 @@ func TestAgainstTotalsOf2025(t *testing.T) {
 
 	enter("99002", year, 1210, 1100, 194000)
 	enter("99001", lastYear, 1050, 950, 208000)
-	want("4.410 trẻ, tăng 410 trẻ", "404.000 người, tăng 4.000 người", "do đơn vị nhập", "giảm 12,2")
+	want("4.410 trẻ; tăng 410 trẻ", "404.000 người; tăng 4.000 người", "do đơn vị nhập", "giảm 12,2")
 
 	enter("99002", lastYear, 1150, 1050, 193000)
-	want("4.410 trẻ, tăng 210 trẻ", "404.000 người, tăng 3.000 người")
+	want("4.410 trẻ; tăng 210 trẻ", "404.000 người; tăng 3.000 người")
 }
 
 func TestHamletsBookLeavesCommuneIncomplete(t *testing.T) {

@@ -23,7 +23,7 @@ func TestBookOrPaper(t *testing.T) {
 	const question = "sổ có 60 người, báo cáo giấy (Quý 1/2026) ghi 21.000. Tính theo sổ hay theo giấy?"
 	wantQuestion := func(want bool) {
 		t.Helper()
-		for _, page := range []string{"/?ky=2026-Q1", "/?ky=2026-05", "/bao-cao-giay?ky=2026-05"} {
+		for _, page := range []string{"/?ky=2026-Q1", "/?ky=2026-05", "/tong-hop?ky=2026-Q1", "/bao-cao-giay?ky=2026-05"} {
 			c.get(page)
 			if got := strings.Contains(c.page, "Tính theo sổ hay theo giấy?"); got != want {
 				t.Errorf("%s asks which one counts: got %v, want %v", page, got, want)

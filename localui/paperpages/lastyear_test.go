@@ -39,7 +39,7 @@ func TestEnterLastYear(t *testing.T) {
 
 func TestSumPageShowsLastYear(t *testing.T) {
 	c := newClerk(t, provincetest.Empty(t, 2, january))
-	const page, births = "/tong-hop?ky=2026-Q1", "150 150 từ báo cáo giấy "
+	const page, births = "/tong-hop?ky=2026-Q1", "150 báo cáo giấy 150 "
 	c.post(formPath, "xa=99001&ky=2026-Q1&so.2=21000&so.4=70", 200)
 	c.post(formPath, "xa=99002&ky=2026-Q1&so.2=19500&so.4=80", 200)
 	c.get(page)
@@ -53,7 +53,7 @@ func TestSumPageShowsLastYear(t *testing.T) {
 	c.post(formPath, "xa=00000&ky=2025-Q1&so.2=40000&so.4=130", 200)
 	c.get(page, "số tổng đã nhập", births+"130")
 	c.get(page+"&ban=ky", births+"130")
-	c.get(page+"&xa=99001", "70 70 từ báo cáo giấy 66")
+	c.get(page+"&xa=99001", "70 báo cáo giấy 70 66")
 	c.wantTotal("2025-Q1", "births", 66)
 	c.wantTotal("2026-Q1", "births", 150)
 
