@@ -164,7 +164,7 @@ func TestRestoreSuspendsAccess(t *testing.T) {
 	// The console confirms one operator, and she does the rest.
 	m.do("", "access", "confirm", "account", "lan")
 	lan := m.user("lan").logInAt(m.site)
-	lan.find(`(?s)Sau khôi phục ⚠.*value="nam".*Sở Y tế: Tiêm chủng.*1 điện thoại`, lan.page(http.StatusOK, "/sau-khoi-phuc"))
+	lan.find(`(?s)Sau khôi phục ⚠.*Báo cáo giấy nhập.*href="/tong-hop/da-ky".*value="nam".*Sở Y tế: Tiêm chủng.*1 điện thoại`, lan.page(http.StatusOK, "/sau-khoi-phuc"))
 	if *staffShots != "" {
 		shootRestoredPage(t, m.site)
 	}

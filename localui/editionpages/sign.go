@@ -9,8 +9,10 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
+	"tramxa/localui/paperpages"
 	"tramxa/localui/reports"
 	"tramxa/replication/province/editions"
+	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 )
 
@@ -55,7 +57,7 @@ func (p *Pages) sign(w http.ResponseWriter, r *http.Request, v *localui.Visit) e
 		}
 		b.Error, status = refusal.In(v.Lang), http.StatusUnprocessableEntity
 	}
-	if err := b.fill(r, v, o); err != nil {
+	if err := b.fill(r, v, o, p.May(v, staff.EnterReports)); err != nil {
 		return err
 	}
 	title := v.Text("edition.sign_title", "period", b.Period)
@@ -66,7 +68,7 @@ func (p *Pages) sign(w http.ResponseWriter, r *http.Request, v *localui.Visit) e
 }
 
 // fill adds the current figures, and what the user should know before she signs them.
-func (b *signBody) fill(r *http.Request, v *localui.Visit, o editions.Office) error {
+func (b *signBody) fill(r *http.Request, v *localui.Visit, o editions.Office, mayAnswer bool) error {
 	m := b.Months
 	b.Ky, b.Period = m.String(), v.PeriodName(m)
 	v.OfferPeriods(localui.PeriodChoice{Kinds: localui.AllPeriods, Shown: m})
@@ -86,6 +88,13 @@ func (b *signBody) fill(r *http.Request, v *localui.Visit, o editions.Office) er
 	sum := s.Current
 	b.Fill(v.Localizer, sum.Report, "")
 	b.Number, b.Seen, b.Cover, b.Changes = len(s.Editions)+1, editions.Digest(sum), sum.Cover, changesOf(v.Localizer, s.Difference)
+	doubts, err := submissions.OpenDoubts(r.Context(), o.Source, m)
+	if err != nil {
+		return err
+	}
+	for _, d := range paperpages.DoubtViews(v.Localizer, doubts, m, mayAnswer) {
+		b.Doubts = append(b.Doubts, localui.Link{Href: cmp.Or(d.Href, "/?ky="+b.Ky), Label: d.Question})
+	}
 	for _, n := range sum.Cover.EditionNotes() {
 		b.Doubts = append(b.Doubts, localui.Link{Href: "/?ky=" + b.Ky, Label: i18n.Text{Vi: n.Vi, En: n.En}.In(v.Lang)})
 	}

@@ -325,11 +325,12 @@ func renameNode(from, to string) error {
 	return vfs.OS.SyncDir(filepath.Dir(to))
 }
 
-// stepsAfterRestore returns the steps that give the operator access to a restored hub.
+// stepsAfterRestore returns what the operator of a restored hub must do.
 func stepsAfterRestore(dir string) []string {
 	return []string{
 		"all accounts, tokens, invitations, open data and published tables are suspended, because some may have been revoked after the backup",
 		"start the nodes; 'tramxa hub access --dir " + dir + "' lists what waits, and the stations, districts, phones and other access to review",
 		"confirm one operator with 'tramxa hub access confirm account LOGIN --dir " + dir + "'; she can confirm the rest on the page /sau-khoi-phuc",
+		"enter again the paper reports that were entered or corrected after the backup, and sign again the reports that were signed after it",
 	}
 }

@@ -139,6 +139,9 @@ func walkChanges(t *testing.T, n, leader *Node) {
 	w.Command("POST /v1/paper/subtract?commune=23767&period=2026-06", "", "paper.correct")
 	w.Page("POST /bao-cao-giay/rut", "xa=23767&ky=2026-05", "paper.withdraw")
 	w.Page("POST /bao-cao-giay/luy-ke", "xa=23767&ky=2026-06&dung=all&giu=1", "paper.keep")
+	w.Command("POST /v1/editions?period=2026-04&maker=Lan&head=Nam&incomplete=true", "", "report.sign")
+	seen := regexp.MustCompile(`name="da-xem" value="([^"]+)"`).FindSubmatch(w.Get("/tong-hop/ky?ky=2026-04"))
+	w.Page("POST /tong-hop/ky", "ky=2026-04&lan=2&nguoi-lap=Lan&thu-truong=Minh&ly-do=Đổi người ký&da-xem="+string(seen[1]), "report.sign")
 	w.Command("POST /v1/paper/book-from?commune=23767&when=not-yet", "", "paper.book_start")
 	w.Page("POST /bao-cao-giay/tinh-so", "xa=23767&bo=1", "paper.book_start")
 

@@ -80,7 +80,7 @@ func TestEnrollAndRecoverInBrowser(t *testing.T) {
 	pc, _, _ = emptyPC(t)
 	pc.post("/cai-dat/giay-moi", "code", code, "hub", addr).sees("Một máy khác đã dùng")
 	pc.post("/cai-dat/tu-tinh", "station", "1", "code", sheet, "hub", addr).awaits("/cai-dat/tu-tinh", "Tỉnh chưa cho thay máy")
-	office.get("/tram/1").post("/tram/1", "do", "replace").sees("Chưa làm gì")
+	office.get("/tram/1").post("/tram/1", "do", "replace", "sure", "").sees("Chưa làm gì")
 	office.post("/tram/1", "do", "replace", "sure", "1").sees("Chờ máy mới")
 	pc.post("/cai-dat/tu-tinh").awaits("/cai-dat/tu-tinh", "Sổ có mọi việc tỉnh đã nhận") // nothing is typed again
 	pc.post("/cai-dat/mo").awaits("/", `action="/bat-dau"`)

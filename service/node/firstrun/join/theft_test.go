@@ -80,7 +80,7 @@ func TestTheftInBrowser(t *testing.T) {
 		has, _ := must(hub.HealthRecords.Read(nodes[0].Hub, hub.StationKey(1))).Value.Decoded().HasLock()
 		return has
 	})
-	office.get("/tram/1").post("/tram/1/khoa", "do", "stolen").sees("Chưa làm gì")
+	office.get("/tram/1").post("/tram/1/khoa", "do", "stolen", "sure", "").sees("Chưa làm gì")
 	invitation := office.post("/tram/1/khoa", "do", "stolen", "sure", "1").sees(`(?s)id="code">(.*?)<.*72 giờ.*<dd>có; .*mật khẩu mới</dt><dd>1<`)
 	office.get("/tram/1").sees("(?s)Khóa đã bị thu hồi.*72 giờ từ lúc phát hiện, muộn nhất")
 	had := status().Watermark

@@ -23,7 +23,7 @@ var EditionsCommand = op.Op{Use: "editions", Short: "Sign the office's reports, 
 	{Use: "list", Short: "List a year's editions, and what has changed since each period's latest", Example: "--year 2026",
 		Route: "GET /v1/editions", Action: op.Do(Office.listEditions, showStatuses)},
 	{Use: "sign PERIOD", Short: "Sign a month, quarter, first six or nine months, or year, or reissue it",
-		Example: `2026-03 --maker "Trần Thị Lan" --head "Lê Văn Nam"`, Route: "POST /v1/editions", Action: op.Do(Office.sign, showEdition)},
+		Example: "2026-03 --maker 'Trần Thị Lan' --head 'Lê Văn Nam'", Route: "POST /v1/editions", Action: op.Do(Office.sign, showEdition)},
 }}
 
 type signRequest struct {
