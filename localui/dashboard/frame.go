@@ -30,7 +30,7 @@ type filter struct {
 // formerScopeParam holds the scope of the page on which a released program's filter was submitted.
 const formerScopeParam = "don-vi-cu"
 
-// href returns a link to path that keeps the selected place, period, borders and indicator.
+// href returns a link to path that keeps the selected place, period, borders, indicator and editions.
 // more holds name, value pairs that override them.
 func (v *view) href(path string, more ...string) string {
 	return (&url.URL{Path: path, RawQuery: v.kept(more...).Encode()}).String()
@@ -39,7 +39,7 @@ func (v *view) href(path string, more ...string) string {
 // kept returns the query of href.
 func (v *view) kept(more ...string) url.Values {
 	q := url.Values{localui.ScopeParam: {v.scope}}
-	for _, name := range []string{"noi", "ky", "dia-gioi", "chi-so"} {
+	for _, name := range []string{"noi", "ky", "dia-gioi", "chi-so", "ban"} {
 		q.Set(name, v.param(name))
 	}
 	for pair := range slices.Chunk(more, 2) {

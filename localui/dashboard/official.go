@@ -43,6 +43,14 @@ func (v *view) reportOf(p indicator.Place, m report.Months) *report.Report {
 	return nil
 }
 
+// signedEdition returns the number of the edition from which the selected months' reports come, or 0.
+func (v *view) signedEdition() int {
+	if r := v.reportsOf(v.months)[""]; r != nil && r.Cover != nil {
+		return r.Cover.Edition.Issue()
+	}
+	return 0
+}
+
 // exceedsBooks reports whether r has carried totals or paper reports. r may be nil.
 func exceedsBooks(r *report.Report) bool {
 	return r != nil && (r.Cover != nil && r.Cover.States.Paper > 0 ||
@@ -253,7 +261,11 @@ func (v *view) basisNotes() []string {
 	if names == nil {
 		return []string{v.Text("atlas.basis", "basis", basis)}
 	}
-	notes := []string{v.Text("atlas.basis_report", "names", strings.Join(names, ", "), "basis", basis)}
+	key := "atlas.basis_report"
+	if v.signedEdition() != 0 {
+		key = "atlas.basis_edition"
+	}
+	notes := []string{v.Text(key, "names", strings.Join(names, ", "), "basis", basis, "n", v.signedEdition())}
 	if rate := v.rate(named("birth_rate"), v.place, v.months); rate.ExceedsBooks && rate.Known {
 		notes = append(notes, v.Text("atlas.rate_basis", "n", rate.Parts))
 	}

@@ -73,6 +73,24 @@ func ReadState(ctx context.Context, w localui.Localizer, o editions.Office, m re
 	return s, err
 }
 
+// StateLink returns a link to the latest edition of m, whose label says whether a new one is due.
+// It returns the zero Link if m is not signed.
+func StateLink(ctx context.Context, w localui.Localizer, o editions.Office, m report.Months) (localui.Link, error) {
+	all, err := o.Of(m)
+	if err != nil || len(all) == 0 {
+		return localui.Link{}, err
+	}
+	s, err := o.Status(ctx, m)
+	if err != nil {
+		return localui.Link{}, err
+	}
+	link := localui.Link{Href: Href(m, editions.Latest), Label: "✓ " + w.Text("edition.board", "n", s.Latest().Number, "date", w.Date(s.Latest().Date))}
+	if s.Due() {
+		link.Label = "⚠ " + w.Text("edition.due")
+	}
+	return link, nil
+}
+
 // relatedDue links to the other signed periods that overlap m and need a new edition.
 func relatedDue(ctx context.Context, w localui.Localizer, o editions.Office, m report.Months) (links []localui.Link, _ error) {
 	statuses, err := o.Statuses(ctx, m)

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/reporting/coverage"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 	"tramxa/localui/editionpages"
 	"tramxa/replication/province/agency"
@@ -34,7 +35,7 @@ func (h *hubPages) addEditions() {
 	(&editionpages.Pages{Site: h.Site, Office: office, Actor: actorOf, May: h.may, FirstMonth: firstMonth}).Register(h.handle)
 }
 
-// withEditions returns href, a link to the page of a sum, with the parameter that selects editions.
+// withEditions returns href, a link to a page of figures, with the parameter that selects editions.
 func withEditions(href string) string {
 	separator := "?"
 	if strings.Contains(href, "?") {
@@ -43,17 +44,17 @@ func withEditions(href string) string {
 	return href + separator + editionpages.Param + "=" + editionpages.Latest
 }
 
-// sumSource returns the source of the request's sum: the live one, unless the request selects editions.
-func (h *hubPages) sumSource(r *http.Request, q submissions.Query) (submissions.Source, error) {
-	scope, asked := selectionOf(r.Context()), r.URL.Query().Get(editionpages.Param)
-	if asked == "" || !h.signs() {
+// sumSource returns the source of a request's sums: the live one, unless the request selects editions.
+// An edition's number applies to the months m.
+func (h *hubPages) sumSource(scope selection, m report.Months) (submissions.Source, error) {
+	if scope.edition == "" || !h.signs() {
 		return scope.Source, nil
 	}
 	if scope.Code != "" { // only the whole territory is signed
 		return editions.Unsigned(scope.Source), nil
 	}
-	number, err := editions.ParseNumber(asked, editionpages.Latest)
-	return h.officeOf(scope.Scope).Select(q.Months, number), err
+	number, err := editions.ParseNumber(scope.edition, editionpages.Latest)
+	return h.officeOf(scope.Scope).Select(m, number), err
 }
 
 // editionState returns the state of the signing for the page of a sum, or nil if the sum is not the office's own.
@@ -70,6 +71,16 @@ func (h *hubPages) editionState(r *http.Request, v *localui.Visit, q submissions
 		s.PrintsSigned = isUsual && sum.Cover.Edition == nil
 	}
 	return s, err
+}
+
+// signingState returns a link that says on the board whether the office has signed the months m.
+// It returns the zero Link if the office has not.
+func (h *hubPages) signingState(r *http.Request, w localui.Localizer, m report.Months) (localui.Link, error) {
+	scope := selectionOf(r.Context())
+	if !h.signs() || scope.Code != "" {
+		return localui.Link{}, nil
+	}
+	return editionpages.StateLink(r.Context(), w, h.officeOf(scope.Scope), m)
 }
 
 // sharedBy returns the service for a request that publishes figures.

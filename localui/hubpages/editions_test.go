@@ -57,6 +57,9 @@ func TestPagesKeepTheSignedReportAfterACorrection(t *testing.T) {
 
 	file(99002, 600)
 	o.open("/tong-hop?ky=2026-Q1&ban=ky", nil, 200, "cần phát hành lại", "Xã Thử 2: 1 số đã đổi", "Phát hành lại")
+	o.open("/?ky=2026-Q1", nil, 200, "cần phát hành lại", `href="/tong-hop?ky=2026-Q1&amp;ban=ky"`, `href="/thong-ke?ban=ky&amp;ky=2026-Q1"`)
+	o.open("/thong-ke?ky=2026-Q1&ban=ky", nil, 200, "Theo báo cáo đã ký lần 1", "1.200", "!1.300", "ban=ky&amp;ky=2026-Q1&amp;tep=pdf")
+	o.open("/thong-ke?ky=2026-Q1", nil, 200, "1.300", "!đã ký lần 1")
 	live := o.open("/tong-hop?ky=2026-Q1", nil, 200, "Đây là số hiện nay", "/tong-hop.docx?ban=ky")
 	if o.open(printLink(live), nil, 200) != first {
 		t.Error("got another PDF after the correction, want the edition's")
@@ -80,6 +83,7 @@ func TestPagesKeepTheSignedReportAfterACorrection(t *testing.T) {
 	o.open("/tong-hop/ky?ky=2026-Q1", form, 422, "Hãy ghi lý do")
 	form.Set("ly-do", "Xã Thử 2 đính chính")
 	o.open("/tong-hop/ky?ky=2026-Q1", form, 200, "Đã ký, lần 2", "Xã Thử 2 đính chính", "1.300", "!cần phát hành lại")
+	o.open("/?ky=2026-Q1", nil, 200, "Báo cáo kỳ này đã ký, lần 2")
 	old := o.open("/tong-hop?ky=2026-Q1&ban=1", nil, 200, "Đây là bản cũ", "1.200")
 	if o.open(printLink(old), nil, 200) != first {
 		t.Error("got another PDF of edition 1 after the reissue, want the same")

@@ -6,6 +6,7 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/coverage"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 	"tramxa/localui/dashboard"
 	"tramxa/replication/province/figures"
@@ -40,7 +41,7 @@ func (t *Tier) DashboardData(ctx context.Context, scope submissions.Scope, s fig
 	if err != nil {
 		return dashboard.Data{}, err
 	}
-	return t.h.dashboardData(ctx, selection{scope, all}, s)
+	return t.h.dashboardData(ctx, selection{Scope: scope, all: all}, s)
 }
 
 func (h *hubPages) dashboardData(ctx context.Context, scope selection, s figures.Snapshot) (data dashboard.Data, err error) {
@@ -63,7 +64,11 @@ func (h *hubPages) addFigures() {
 	}
 	read := func(ctx context.Context, v *localui.Visit, day population.Date, show func(dashboard.Data) error) error {
 		scope := selectionOf(ctx)
-		return figures.Read(ctx, scope.Source, submissions.VietnamDate(h.o.Now()), day, func(s figures.Snapshot) error {
+		source, err := h.sumSource(scope, report.Months{})
+		if err != nil {
+			return localui.ErrNotFound
+		}
+		return figures.Read(ctx, source, submissions.VietnamDate(h.o.Now()), day, func(s figures.Snapshot) error {
 			data, err := h.dashboardData(ctx, scope, s)
 			if err != nil {
 				return err

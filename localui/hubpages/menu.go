@@ -49,10 +49,10 @@ var siteMap = []struct {
 		{path: qualitypages.ProgrammePath, key: "programme.menu", periods: localui.Years},
 	}},
 	{"menu.hub_figures", true, []mapEntry{
-		{path: dashboard.Path, key: "menu.atlas", periods: localui.AllPeriods, scoped: true, children: []mapEntry{
-			{path: dashboard.MapPath, key: "atlas.map", scoped: true},
+		{path: dashboard.Path, key: "menu.atlas", periods: localui.AllPeriods, scoped: true, signed: true, children: []mapEntry{
+			{path: dashboard.MapPath, key: "atlas.map", scoped: true, signed: true},
 			{path: dashboard.ForecastPath, key: "atlas.forecast", scoped: true},
-			{path: dashboard.YearbookPath, key: "atlas.yearbook", scoped: true},
+			{path: dashboard.YearbookPath, key: "atlas.yearbook", scoped: true, signed: true},
 			coverageEntry,
 		}},
 		{path: querypages.Path, key: "ask.title", children: []mapEntry{

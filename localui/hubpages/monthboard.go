@@ -39,6 +39,8 @@ type dueBody struct {
 	MayEnter      bool   // the user may type paper reports
 	Rechecks      int    // open questions about the running totals of paper reports
 	Doubts        []paperpages.DoubtView
+	Signing       localui.Link // to the office's own signed report
+	SumHref       string
 	TakesPaper    bool // the server takes paper reports from the board's parts
 	Hub           bool // the hub's own pages and actions are available
 }
@@ -182,6 +184,13 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 	scope := selectionOf(r.Context())
 	if b.Board, err = submissions.ReadBoard(r.Context(), scope.Source, m, h.o.Now()); err != nil {
 		return err
+	}
+	if b.Signing, err = h.signingState(r, v.Localizer, m); err != nil {
+		return err
+	}
+	b.SumHref = "/tong-hop?ky=" + b.Period + string(v.Scope.Query())
+	if h.signs() {
+		b.SumHref = withEditions(b.SumHref)
 	}
 	b.TakesPaper = h.paper != nil && (b.Hub || scope.Level == coverage.Nation || scope.Level == coverage.Region)
 	if b.Hub {

@@ -43,7 +43,8 @@ const (
 // joinMonths holds the month in which each commune's book opens, by its number.
 var joinMonths = [136]int{1: 1, 1, 1, 2, 3, 4, 5, 6, 7, 7, 8, 9, 11, 12, 10}
 
-// A seededYear holds the births and deaths of 2026 by commune and month. Each commune starts with 40 persons.
+// A seededYear holds the births and deaths of 2026 by commune and month. Each commune starts with 200 persons,
+// so that no book drifts a tenth from its last form.
 type seededYear [136][13]struct{ births, deaths int }
 
 // tally returns the true totals of a commune in its borders at the end of m, or of all that report for commune 0.
@@ -53,7 +54,7 @@ func (y *seededYear) tally(commune int, m report.Months) map[string]int {
 		if commune != 0 && commune != c && (commune != absorbing || c != absorbed || m.To.Month() < mergerMonth) {
 			continue
 		}
-		totals["end"] += 40
+		totals["end"] += 200
 		for month := 1; month <= m.To.Month(); month++ {
 			totals["end"] += y[c][month].births - y[c][month].deaths
 			if month >= m.From.Month() {

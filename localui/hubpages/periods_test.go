@@ -30,7 +30,7 @@ func TestPagesAgreeOnThePeriod(t *testing.T) {
 	o.open("/tong-hop?tu=3/2026&mau=01-DSX", nil, 200, "/tong-hop.pdf?"+shown, "/tong-hop.xlsx?"+shown, "/tong-hop.docx?"+shown, "/tong-hop.csv?"+shown,
 		`name="ky" value="2026-03"`, `name="mau" value="01-DSX"`, "!<select",
 		`href="/?ky=2026-03"`, `href="/bao-cao-giay?ky=2026-03"`, `href="/ke-hoach?nam=2026"`)
-	o.open("/?ky=2026-03", nil, 200, `href="/tong-hop?ky=2026-03"`, `name="ky" value="2026-03"`)
+	o.open("/?ky=2026-03", nil, 200, `href="/tong-hop?ky=2026-03&amp;ban=ky"`, `name="ky" value="2026-03"`)
 	o.open("/chat-luong/chuong-trinh?nam=2025", nil, 200, "chuong-trinh.xlsx?nam=2025", "chuong-trinh.docx?nam=2025")
 	o.open("/tong-hop?lang=en", nil, 200, "2 of 2 communes", "!Toàn tỉnh", "!xã, phường có sổ", "!xã, phường của")
 

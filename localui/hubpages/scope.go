@@ -9,13 +9,15 @@ import (
 
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/localui"
+	"tramxa/localui/editionpages"
 	"tramxa/replication/province/submissions"
 )
 
 // A selection is the scope that a request asks for, among those that the user may see.
 type selection struct {
 	submissions.Scope
-	all []submissions.Scope
+	all     []submissions.Scope
+	edition string // the value of editionpages.Param
 }
 
 // partScope returns the code of the scope that shows the inside of a part, or "" if there is none.
@@ -39,6 +41,7 @@ func (h *hubPages) handleScoped(pattern string, need right, page localui.Handler
 				return err
 			}
 		}
+		s.edition = r.URL.Query().Get(editionpages.Param)
 		if h.tier != nil {
 			v.Reword(h.Reworded(scopeWordings(s.Level)...))
 		}
@@ -74,7 +77,7 @@ func (h *hubPages) selectScope(r *http.Request, v *localui.Visit, all []submissi
 	case !inside && s.Code != "":
 		return selection{}, localui.ErrForbidden
 	case !inside:
-		return selection{s, all[:1]}, nil
+		return selection{Scope: s, all: all[:1]}, nil
 	}
 	v.Scope = localui.Scope{Code: s.Code, Action: strings.TrimSuffix(r.URL.Path, path.Ext(r.URL.Path)),
 		Kept: keptParams(q, "ky", "tu", "den", "mau", "chi-so", "so-voi", "ban")}
@@ -96,7 +99,7 @@ func (h *hubPages) selectScope(r *http.Request, v *localui.Visit, all []submissi
 		last := &v.Scope.Groups[len(v.Scope.Groups)-1]
 		last.Options = append(last.Options, localui.OptionView{Value: o.Code, Label: label, On: o.Code == s.Code})
 	}
-	return selection{s, all}, nil
+	return selection{Scope: s, all: all}, nil
 }
 
 // partHref returns the link from a part of the selected scope to a page about it. A province or region

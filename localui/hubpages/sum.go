@@ -116,7 +116,7 @@ func (h *hubPages) sumOf(r *http.Request) (submissions.Query, *submissions.Sum, 
 	if err != nil {
 		return a, nil, err
 	}
-	source, err := h.sumSource(r, a)
+	source, err := h.sumSource(selectionOf(r.Context()), a.Months)
 	if err != nil {
 		return a, nil, err
 	}
@@ -329,7 +329,7 @@ func (h *hubPages) sumDOCX(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if err != nil {
 		return h.sumPage(w, r, v) // the page shows the error
 	}
-	source, err := h.sumSource(r, a)
+	source, err := h.sumSource(selectionOf(r.Context()), a.Months)
 	if err != nil {
 		return err
 	}
