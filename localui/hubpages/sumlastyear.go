@@ -15,7 +15,7 @@ func (h *hubPages) addYearBefore(r *http.Request, b *sumBody, q submissions.Quer
 	if b.Sheet() != nil || q.Months.To-q.Months.From >= 12 {
 		return nil
 	}
-	source, err := h.sumSource(r, q)
+	source, err := h.sumSource(selectionOf(r.Context()), q.Months)
 	if err != nil {
 		return err
 	}
