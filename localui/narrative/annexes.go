@@ -109,18 +109,25 @@ func (p *period) ratesTable() []document.Block {
 	return []document.Block{t, document.Note("Dấu –: chưa tính được. Dấu *: còn thiếu số liệu hoặc ít trường hợp.")}
 }
 
-// stateOf says how complete a line is, and whether it has paper reports.
+// stateOf says how complete a line is, whether it has paper reports, and whether its province has signed it.
 func (p *period) stateOf(l submissions.Line) string {
 	state := p.sum.Cover.ByCommune[l.Code]
-	if !l.Paper {
-		return p.sum.Cover.States.Level.Label(state).Vi
-	}
-	text := "sổ và báo cáo giấy"
-	if state == coverage.NotJoined {
+	text := p.sum.Cover.States.Level.Label(state).Vi
+	switch {
+	case l.Doubted:
+		return "chờ chọn sổ hay giấy"
+	case l.Paper && state == coverage.NotJoined:
 		text = "báo cáo giấy"
+	case l.Paper:
+		text = "sổ và báo cáo giấy"
 	}
-	if !l.Reported {
+	if l.Paper && !l.Reported {
 		text += ", chưa đủ"
+	}
+	if l.Provisional {
+		text += "; tỉnh chưa ký, tạm tính"
+	} else if l.Edition > 0 {
+		text += fmt.Sprintf("; bản ký lần %d", l.Edition)
 	}
 	return text
 }
@@ -137,7 +144,7 @@ func (p *period) definitions() document.Annex {
 	}
 	c := p.sum.Cover
 	return document.Annex{Title: "Cách tính các chỉ số", Body: []document.Block{t,
-		document.Note(fmt.Sprintf("Các tổng số dùng địa giới ngày %s, tính %s.", c.Borders.Vi(), c.Basis.Label().Vi)),
+		document.Note(fmt.Sprintf("Các tổng số dùng địa giới ngày %s, tính %s.", c.Borders.Vi(), c.BasisLabel().Vi)),
 		document.Note("Tổng tỷ suất sinh và chỉ số già hóa cần đến sổ điện tử. Các chỉ số khác tính theo báo cáo của kỳ, gồm cả báo cáo giấy và số chuyển sang, " +
 			"ở những nơi và những tháng có cả tử số và mẫu số; biểu thiếu dòng thì lấy từ sổ. " +
 			"Dân số trung bình là trung bình của đầu kỳ và cuối kỳ; chỉ biết một số thì lấy số ấy. Biểu tháng dùng dân số của báo cáo quý, năm gần nhất."),

@@ -64,6 +64,9 @@ func (p *period) judge() {
 func (p *period) judgeable(item yearplan.Item) (list []standing) {
 	i := indicatorOf(item)
 	for _, l := range p.known {
+		if l.Doubted { // its book may hold only one hamlet
+			continue
+		}
 		f := p.rates.Of(i, l.Code, p.query.Months)
 		fewEvents := i.PerYear && f.Small // a rate's denominator is person-years, which say nothing of the number of cases
 		if f.Known && !f.Minor && !fewEvents && f.Of >= minCases && !(f.Partial && isCumulative(item)) {

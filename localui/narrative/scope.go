@@ -16,11 +16,13 @@ func (p *period) scope() {
 	c := p.sum.Cover
 	p.add(document.Part("Phạm vi số liệu"))
 	p.say(p.coverageSentence())
-	var open, partial, blanks, absent []string
+	var open, doubted, partial, blanks, absent []string
 	for _, l := range p.sum.Lines {
 		switch {
 		case !hasFigures(l):
 			absent = append(absent, l.Title())
+		case l.Doubted:
+			doubted = append(doubted, l.Title())
 		case p.isPartial(l):
 			partial = append(partial, l.Title())
 		case !l.Reported:
@@ -36,6 +38,7 @@ func (p *period) scope() {
 		}
 	}
 	name(open, "chưa chốt sổ, số liệu còn có thể thay đổi")
+	name(doubted, "chưa đủ số liệu vì dân số trong sổ khác xa báo cáo giấy, đang chờ chọn sổ hay giấy")
 	name(partial, "còn thiếu một phần số liệu, chỉ tính phần đã có")
 	if n := len(blanks); n > 0 {
 		text := fmt.Sprintf("- %d %s để trống một số chỉ tiêu, nên không nằm trong tổng của chỉ tiêu đó (dấu * ở Phụ lục I)", n, p.parts)
