@@ -73,6 +73,13 @@ func TestPDF(t *testing.T) {
 	checkPages(t, documenttest.Pages(t, written(t, sample(typed).WritePDF)))
 }
 
+func TestNumberStaysOnOneLine(t *testing.T) {
+	table := &document.Table{Columns: []document.Column{{Head: "Nơi", Width: 15}, {Head: "Số", Width: 1, Align: document.Right}}}
+	table.Rows = []document.Row{{Cells: []string{"Cả nước", "*101.343.751"}, Bold: true}}
+	d := &document.Document{Kind: "Báo cáo", Body: []document.Block{table}}
+	documenttest.Holds(t, documenttest.Pages(t, written(t, d.WritePDF))[0], "Cả nước *101.343.751")
+}
+
 func TestDOCXSetsPageAndLanguage(t *testing.T) {
 	docx := written(t, sample(typed).WriteDOCX)
 	if again := written(t, sample(typed).WriteDOCX); again != docx {

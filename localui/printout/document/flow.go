@@ -145,7 +145,25 @@ func (t *Table) addTo(f *flow) {
 		}
 		g.rows = append(g.rows, row)
 	}
+	g.fitNumbers()
 	f.addGrid(g)
+}
+
+// fitNumbers widens the columns in which a number would break across lines. The widest column gives up to half its width.
+func (g *grid) fitNumbers() {
+	const margin = 0.3 // for the rounding of widths, and the borders
+	widest := slices.Index(g.widths, slices.Max(g.widths))
+	least := g.widths[widest] / 2
+	for _, row := range g.rows {
+		for i, c := range row {
+			if p := c[0]; p.style == cellStyles[Right] && !strings.Contains(p.text, " ") {
+				lacking := p.face().Width(p.size, p.text) + 2*cellPadding + margin - g.widths[i]
+				by := max(0, min(lacking, g.widths[widest]-least))
+				g.widths[i] += by
+				g.widths[widest] -= by
+			}
+		}
+	}
 }
 
 // roman is correct up to 39.
