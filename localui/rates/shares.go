@@ -81,10 +81,14 @@ func printedCounts(i indicator.Indicator, f indicator.Figure) [2]int {
 
 // read returns the terms of s, the definition of i, in r. ok is false unless they cover the same places and months.
 func (s share) read(i indicator.Indicator, r *report.Report, onlyPaper bool) (t terms, ok bool) {
-	if s.base == couplesID && reports.RowOf(r, notUsingID).MayOvercount() { // the book has no methods from before it opened
-		return t, false
-	}
 	count, base := reports.RowOf(r, s.count), reports.RowOf(r, s.base)
+	if notUsing := reports.RowOf(r, notUsingID); s.base == couplesID && notUsing.MayOvercount() {
+		// Some book has no methods from before it opened. In a province, a fiftieth of the couples may be in such books.
+		if !isAdded(count) || 50*notUsing.Unclassified > base.Value {
+			return t, false
+		}
+		base.Value -= notUsing.Unclassified
+	}
 	less := report.Row{Incomplete: base.Incomplete}
 	if s.less != "" {
 		less = reports.RowOf(r, s.less)

@@ -76,3 +76,18 @@ func TestSharesAddBooksAndPaper(t *testing.T) {
 		}
 	}
 }
+
+// A province's row has 6,000 users on paper, and the couples of a book that has never recorded a method.
+func TestMethodsBesideASmallBook(t *testing.T) {
+	const couples = "stock(women, age 15-49, married"
+	for inBook, want := range map[int]float64{100: 75, 4000: 0} {
+		province := paperRows(t, "A", "2026", map[string]report.Row{
+			couples + ")":             {Value: 8000 + inBook},
+			couples + ", using 1-8)":  {Value: 6000, Unclassified: inBook},
+			couples + ", using_none)": {Value: 2000 + inBook, Unclassified: inBook, Lacks: "health"},
+		})
+		if got := territory(forms{"2026": {province}}, nil).Of(named("any_method"), "", months("2026")); got.Value != want {
+			t.Errorf("%d couples in the book: got %v, want %v", inBook, got.Value, want)
+		}
+	}
+}
