@@ -52,8 +52,8 @@ func (p *period) formTable() document.Annex {
 
 // partsTable returns the annex with each part's main figures, and the names of the parts that have none.
 func (p *period) partsTable() document.Annex {
-	t := &document.Table{Columns: []document.Column{centered("STT", 11), text(reports.Upper(p.parts), 41), text("Số liệu", 22),
-		number("Dân số", 23), number("Sinh", 17), number("Chết", 17), number("Chuyển đến", 17), number("Chuyển đi", 17)}}
+	t := &document.Table{Columns: []document.Column{centered("STT", 11), text(reports.Upper(p.parts), 43), text("Số liệu", 24),
+		number("Dân số", 21), number("Sinh", 15), number("Chết", 15), number("Chuyển đến", 18), number("Chuyển đi", 18)}}
 	figures := func(list lines, cells ...string) []string {
 		for _, id := range []string{"end", "births", "deaths", "arrivals", "departures"} {
 			cells = append(cells, p.cell(list, id))
@@ -106,7 +106,8 @@ func (p *period) ratesTable() []document.Block {
 		t.Add(figures(l.Code, strconv.Itoa(n+1), l.Title())...)
 	}
 	t.Rows = append(t.Rows, document.Row{Cells: figures("", "", "Mức chung"), Bold: true})
-	return []document.Block{t, document.Note("Dấu –: chưa tính được. Dấu *: còn thiếu số liệu hoặc ít trường hợp.")}
+	caption := document.Paragraph("Các chỉ số chính của từng " + p.parts + " (cách tính ở Phụ lục III):")
+	return []document.Block{caption, t, document.Note("Dấu –: chưa tính được. Dấu *: còn thiếu số liệu hoặc ít trường hợp.")}
 }
 
 // stateOf says how complete a line is, whether it has paper reports, and whether its province has signed it.
@@ -143,8 +144,12 @@ func (p *period) definitions() document.Annex {
 		}
 	}
 	c := p.sum.Cover
+	basis := fmt.Sprintf("Các tổng số dùng địa giới ngày %s, tính %s.", c.Borders.Vi(), c.BasisLabel().Vi)
+	if len(c.Provisional) > 0 {
+		basis += " Tỉnh chưa ký báo cáo thì tạm tính theo số trên máy chủ tỉnh."
+	}
 	return document.Annex{Title: "Cách tính các chỉ số", Body: []document.Block{t,
-		document.Note(fmt.Sprintf("Các tổng số dùng địa giới ngày %s, tính %s.", c.Borders.Vi(), c.BasisLabel().Vi)),
+		document.Note(basis),
 		document.Note("Tổng tỷ suất sinh và chỉ số già hóa cần đến sổ điện tử. Các chỉ số khác tính theo báo cáo của kỳ, gồm cả báo cáo giấy và số chuyển sang, " +
 			"ở những nơi và những tháng có cả tử số và mẫu số; biểu thiếu dòng thì lấy từ sổ. " +
 			"Dân số trung bình là trung bình của đầu kỳ và cuối kỳ; chỉ biết một số thì lấy số ấy. Biểu tháng dùng dân số của báo cáo quý, năm gần nhất."),

@@ -108,6 +108,8 @@ func (p *period) laggards(item yearplan.Item, whole float64) string {
 	return strings.Join(sentences, " ")
 }
 
+const highestIs = "Cao nhất là "
+
 // highest names the province or region with the highest value of a ceiling, among those with enough cases. A commune
 // has too few births for that.
 func (p *period) highest(item yearplan.Item) string {
@@ -125,9 +127,19 @@ func (p *period) highest(item yearplan.Item) string {
 	if len(leaders) > maxLaggards || len(leaders) == len(list) {
 		return ""
 	}
-	text := "Cao nhất là " + strings.Join(leaders, ", ") + " (" + amount(item, top.Value) + ")"
+	text := highestIs + strings.Join(leaders, ", ") + " (" + amount(item, top.Value) + ")"
 	if top.side != rates.Above {
 		text += ", nhưng chênh lệch với mức chung có thể do ngẫu nhiên"
 	}
 	return text + "."
+}
+
+// extremes returns the sentences on the highest part and on the laggards. It names a sole laggard only once.
+func (p *period) extremes(item yearplan.Item, whole float64) string {
+	highest, laggards := p.highest(item), p.laggards(item, whole)
+	above := slices.DeleteFunc(slices.Clone(p.standings[item.Code]), func(s standing) bool { return s.side != rates.Above })
+	if len(above) == 1 && laggards != "" && strings.HasPrefix(highest, highestIs+above[0].name+" (") {
+		return strings.TrimSuffix(highest, ".") + ", cao hơn rõ rệt so với mức chung."
+	}
+	return highest + " " + laggards
 }

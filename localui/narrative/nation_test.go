@@ -54,7 +54,7 @@ func TestNationOnPaper(t *testing.T) {
 	documenttest.Holds(t, documenttest.Text(t, file.String()),
 		"Số trẻ sinh là 428.400 trẻ; giảm 47.600 trẻ (10,0%) so với cùng kỳ năm trước.",
 		"Tỷ suất sinh thô là 12,7‰ (tính trên 34 tỉnh, thành phố; quy ra một năm); giảm 1,4 điểm phần nghìn", // 6.3 and 7 per thousand in 181 days
-		"Cao nhất là Tỉnh Thử 7 (121,1 trai/100 gái).",
+		"Cao nhất là Tỉnh Thử 7 (121,1 trai/100 gái), cao hơn rõ rệt so với mức chung.", "!Cao hơn rõ rệt",
 		"Tỷ lệ sàng lọc sơ sinh là 70,0%; chưa đạt mục tiêu",
 		"Tỉnh Thử 7 | 12,7 | 121,1 | – | – | 70,0 |")
 }

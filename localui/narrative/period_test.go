@@ -98,7 +98,7 @@ func TestYearWithCommunesOnPaper(t *testing.T) {
 	documenttest.Holds(t, textOf(t, w, year), "có 3/3 xã, phường đủ số liệu; tổng số đã gồm 2 xã, phường báo cáo giấy.", "!tạm tính", "!chưa tham gia",
 		"Số trẻ sinh là 50 trẻ; tăng 6 trẻ (25,0%) so với cùng kỳ năm trước ở 1 xã, phường so sánh được (30 trẻ so với 24 trẻ); bằng 50,0% kế hoạch năm",
 		"Dân số là 3.052 người.", "Số người chết là 9 người (số liệu của 2 xã, phường).", "2 xã, phường để trống một số chỉ tiêu",
-		"!Tổng tỷ suất sinh là", "(52 người, chưa đại diện cho số chung), tổng tỷ suất sinh là 3,00 con/phụ nữ.",
+		"!Tổng tỷ suất sinh là", "(52 người, chưa đại diện cho số chung), tổng tỷ suất sinh là 3,00 con/phụ nữ (ít trường hợp).",
 		"Tỷ suất sinh thô là 16,4‰ (tính trên 3 xã, phường)", // 50 ÷ (46 + 2,000 + 1,000)
 
 		"Xã Giấy 1 | báo cáo giấy | 1.000 | 8 | – |")

@@ -73,7 +73,7 @@ func (p *period) rate(item yearplan.Item) string {
 	if !f.ExceedsBooks || 2*f.Parts >= f.Reporting {
 		clauses = append(clauses, goalClause(item, f.Figure))
 	}
-	return sentence("", clauses) + " " + p.highest(item) + " " + p.laggards(item, f.Value)
+	return sentence("", clauses) + " " + p.extremes(item, f.Value)
 }
 
 // bookClause returns the value of an item if it is only that of a few books, or else "".
@@ -81,10 +81,15 @@ func (p *period) bookClause(item yearplan.Item) string {
 	if item.Row != "" {
 		return ""
 	}
-	if f := p.figure(item); f.Known && f.Minor {
-		return reports.Lower(item.Name.Vi) + " là " + amount(item, f.Value)
+	f := p.figure(item)
+	if !f.Known || !f.Minor {
+		return ""
 	}
-	return ""
+	text := reports.Lower(item.Name.Vi) + " là " + amount(item, f.Value)
+	if f.Small {
+		text += " (ít trường hợp)"
+	}
+	return text
 }
 
 // rateRemark says what f, the value of an item, covers.

@@ -1,0 +1,72 @@
+package narrative
+
+import (
+	"strings"
+	"testing"
+
+	"tramxa/appliance/reporting/coverage"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui/printout/document/documenttest"
+	"tramxa/replication/docstore"
+	"tramxa/replication/province/editions"
+	"tramxa/replication/province/paper"
+	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/staff"
+	"tramxa/replication/province/submissions"
+)
+
+// smallBook returns a province of two communes. The first has a book of 300 persons, with a birth and a death in each month.
+func smallBook(t *testing.T) *provincetest.Fixture {
+	w := provincetest.Empty(t, 2, year.From)
+	book := w.Join(99001, year.From.First(), 300)
+	for month := year.From; month <= year.To; month++ {
+		book.Record(month, 1, 1)
+		book.Close(month)
+	}
+	w.Today = year.To.Last().AddDays(10)
+	return w
+}
+
+func enterYear(t *testing.T, w *provincetest.Fixture, commune string, births int) {
+	t.Helper()
+	totals := map[string]int{"end": 30000, "births": births, "deaths": 160}
+	must(t, docstore.Write(t.Context(), w.Hub, paper.Report{Commune: commune, From: year.From, To: year.To, Layout: "03-DSX/2026", Totals: totals}.Edit()))
+}
+
+// 402 births among 30,300 persons are 13.3 per thousand. The book alone has 40.
+func TestBirthRateCountsReportedBirths(t *testing.T) {
+	w := smallBook(t)
+	enterYear(t, w, "99002", 390)
+	documenttest.Holds(t, textOf(t, w, year), "Số trẻ sinh là 402 trẻ", "Tỷ suất sinh thô là 13,3‰ (tính trên 2 xã, phường)", "!40,0‰")
+}
+
+func TestDraftOfAnEdition(t *testing.T) {
+	w := smallBook(t)
+	enterYear(t, w, "99002", 390)
+	office := editions.Office{Store: w.Hub, Source: submissions.FromHub(w.Hub), Now: w.Now}
+	_, err := office.Sign(t.Context(), staff.AtConsole, editions.Request{Months: year, Maker: "Trần Thị Lan", Head: "Lê Văn Nam"})
+	must(t, err)
+	enterYear(t, w, "99002", 450)
+	d, err := Period(t.Context(), office.Select(year, 1), submissions.Query{Months: year}, submissions.SenderName, w.Today)
+	must(t, err)
+	var file strings.Builder
+	must(t, d.WriteDOCX(&file))
+	documenttest.Holds(t, documenttest.Text(t, file.String()), "Theo bản đã ký lần 1", "Tỷ suất sinh thô là 13,3‰", "theo sổ lúc ký", "!sổ hiện nay")
+}
+
+func TestDraftNamesDoubtedBook(t *testing.T) {
+	w := smallBook(t)
+	enterYear(t, w, "99001", 390)
+	enterYear(t, w, "99002", 390)
+	documenttest.Holds(t, textOf(t, w, year), "có 1/2 xã, phường đủ số liệu", "đang chờ chọn sổ hay giấy: Xã Thử 1.", "Xã Thử 1 | chờ chọn sổ hay giấy |")
+}
+
+func TestAnnexSaysWhetherProvinceHasSigned(t *testing.T) {
+	cover := &report.Cover{ByCommune: map[string]coverage.State{"": coverage.Closed}}
+	p := &period{sum: &submissions.Sum{Report: &report.Report{Cover: cover}}}
+	for want, l := range map[string]submissions.Line{"đã chốt; tỉnh chưa ký, tạm tính": {Provisional: true}, "đã chốt; bản ký lần 2": {Edition: 2}} {
+		if got := p.stateOf(l); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
