@@ -20,14 +20,22 @@ func (v *view) dashboard() *document {
 		return d
 	}
 	vital := v.events("atlas.vital", "births", "deaths", leadHeight)
-	d.Panels, d.Leading = []panel{v.pyramid(), vital}, 2
 	if m, ok := v.overviewMap(); ok && !v.mapIsEmpty() {
-		d.Panels = []panel{m, vital, d.Panels[0]}
+		d.Panels = []panel{m}
 	}
+	var results []panel
 	if !v.external {
-		d.Panels = append(d.Panels, v.checks(), v.methods())
+		results = []panel{v.checks(), v.methods()}
 	}
-	d.Panels = append(d.Panels, v.planTable()...)
+	results = append(results, v.planTable()...)
+	second := vital
+	if v.fewBooks(v.place) && v.booksArePart() { // the charts of a few books must not lead
+		second = v.reportedEvents()
+		d.Panels = slices.Concat(d.Panels, results, []panel{v.pyramid(), vital})
+	} else {
+		d.Panels = slices.Concat(d.Panels, []panel{v.pyramid()}, results)
+	}
+	d.Panels, d.Leading = slices.Insert(d.Panels, 1, second), 2
 	d.Panels = append(d.Panels, v.trend(named("fertility"), 12), v.trend(named("sex_ratio_at_birth"), 12), v.trend(named("third_births"), 12),
 		v.trend(named("ageing_index"), 1), v.events("atlas.moves", "arrivals", "departures", 0), v.events("atlas.marriages", "married", "divorced", 0), v.indicators())
 	if v.onScreen() || v.param("tep") == "pdf" {
@@ -36,8 +44,8 @@ func (v *view) dashboard() *document {
 		}
 	}
 	if v.onScreen() {
-		vital.Folded = true // the first screen has no room for the chart's numbers
-		d.Panels = append(d.Panels, vital)
+		second.Folded = true // the first screen has no room for the chart's numbers
+		d.Panels = append(d.Panels, second)
 	}
 	return d
 }

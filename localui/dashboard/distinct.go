@@ -3,7 +3,7 @@ package dashboard
 // distinct returns the population at the end of the period without known duplicates. ok is false if the
 // page has no such figure: only the whole of a province or of the nation has one, and paper names no persons to match.
 func (v *view) distinct() (c cell, ok bool) {
-	if v.land.Surplus == nil || v.place.Code != "" || v.noPersons() && v.booksArePart() {
+	if v.land.Surplus == nil || v.place.Code != "" || v.booksArePart() && (v.noPersons() || v.fewBooks(v.place)) {
 		return c, false
 	}
 	i := named("population")

@@ -42,6 +42,14 @@ func (v *view) levelFinding(key string, i indicator.Indicator) string {
 	return ""
 }
 
+// booksFinding is levelFinding for a chart of the books, which must not have the report's value as its title.
+func (v *view) booksFinding(key string, i indicator.Indicator) string {
+	if v.rate(i, v.place, v.months).ExceedsBooks {
+		return ""
+	}
+	return v.levelFinding(key, i)
+}
+
 // spreadFinding names the part with the highest value if all parts can be ranked. Otherwise it gives the value of the whole.
 func (v *view) spreadFinding(i indicator.Indicator) string {
 	if top, ok := v.highest(i); ok {

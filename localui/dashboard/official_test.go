@@ -38,6 +38,12 @@ func TestPagesHaveTheTotalsOfTheReport(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			o.get(t, "/thong-ke?ky=2026", "<b>932</b>", "<b>72</b>", "dân số 32/932, sinh 12/72", "Có 1 xã, phường báo cáo giấy", "Chỉ tính từ sổ")
 			o.get(t, "/thong-ke?ky=2026", "<b>77,3</b>", "Sổ chưa có nửa dân số") // the birth rate replaces total fertility
+			page := o.get(t, "/thong-ke?ky=2026", ">Biến động theo báo cáo (người)</a></h2>", "Tháp dân số (theo sổ)")
+			for _, text := range []string{"dân số từ 60 tuổi<", "Sinh vượt chết", "Trừ trùng, còn"} {
+				if strings.Contains(page, text) {
+					t.Errorf("got %q from a book of 32 persons, want no such headline", text)
+				}
+			}
 			o.get(t, "/thong-ke/bang?ky=2026&chi-so=birth_rate", "72 / 932")
 			o.get(t, "/ban-do?ky=2026&chi-so=fertility", "⚠ Chỉ tính từ sổ, không kể báo cáo giấy")
 			o.get(t, "/thong-ke?ky=2026-02..2026-12", "<b>12</b>", `compared soft">Chỉ tính từ sổ.`, "Xem số báo cáo")

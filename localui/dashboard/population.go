@@ -24,7 +24,11 @@ func (v *view) pyramid() panel {
 			ages = append(ages, v.disclosedAges(per))
 		}
 	}
-	p, end := v.ages(v.Text("atlas.pyramid"), ages), v.place.At(v.end())
+	title := v.Text("atlas.pyramid")
+	if v.booksArePart() {
+		title = v.Text("atlas.of_books", "name", title)
+	}
+	p, end := v.ages(title, ages), v.place.At(v.end())
 	if years < 10 {
 		p.Note = v.Text("atlas.no_decade") + " "
 	}
@@ -35,7 +39,7 @@ func (v *view) pyramid() panel {
 		p.Note += v.Text("atlas.cross")
 	}
 	p.Note = strings.TrimSpace(p.Note)
-	p.Finding, p.Links = v.levelFinding("atlas.find_elderly", named("elderly_share")), v.viewLinks("population")
+	p.Finding, p.Links = v.booksFinding("atlas.find_elderly", named("elderly_share")), v.viewLinks("population")
 	return p
 }
 
@@ -83,10 +87,11 @@ func (v *view) methods() panel {
 	couples := v.disclosed("", int(named("any_method").Of(s).Of))
 	p := panel{Title: v.Text("atlas.methods"), Note: v.Text("atlas.methods_note", "n", couples.Text), Links: v.viewLinks("modern_method"),
 		Heads: append(v.texts("atlas.methods", "atlas.couples"), "%"), plotted: 1, bars: true}
+	noCouples := couples.number && couples.value == 0
 	switch f := v.current(named("any_method")); {
-	case couples.number && couples.value == 0 && v.booksArePart():
-		return panel{Title: p.Title, Sentences: v.texts("atlas.methods_unrecorded")}
-	case !f.Known && f.Unrecorded > 0:
+	case f.Known && v.rate(named("any_method"), v.place, v.months).ExceedsBooks && (noCouples || v.fewBooks(v.place)):
+		return panel{Title: p.Title, Sentences: v.sayRates("any_method", "modern_method")}
+	case noCouples && v.booksArePart(), !f.Known && f.Unrecorded > 0:
 		return panel{Title: p.Title, Sentences: v.texts("atlas.methods_unrecorded")}
 	case f.Unrecorded > 0:
 		p.Note += " " + v.Text("atlas.methods_left_out", "n", f.Unrecorded)
@@ -112,8 +117,25 @@ func (v *view) methods() panel {
 		p.Rows = append(p.Rows, []cell{{Text: name}, users, share})
 	}
 	p.Drawing = chart.Bars(p.Title, "", 100, bars)
-	p.Finding = v.levelFinding("atlas.find_methods", named("modern_method"))
+	p.Finding = v.booksFinding("atlas.find_methods", named("modern_method"))
 	return p
+}
+
+// sayRates returns a sentence on each of the indicators that the report gives for the selected place.
+func (v *view) sayRates(codes ...string) (sentences []string) {
+	for _, code := range codes {
+		i := named(code)
+		f := v.current(i)
+		if !f.Known || v.minor(i, v.place) {
+			continue
+		}
+		text := v.Text("atlas.say_is", "name", i.Name.In(v.Lang), "value", v.amount(i, f.Value)) + "."
+		if note := v.coverageOf(i, v.place); note != "" {
+			text += " " + note + "."
+		}
+		sentences = append(sentences, text)
+	}
+	return sentences
 }
 
 // checks returns a chart of screening rates against national goals, and this year's counts against targets.

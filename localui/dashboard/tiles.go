@@ -14,7 +14,7 @@ import (
 var shortLabels = map[string]string{
 	"births": "atlas.short_births", "deaths": "atlas.short_deaths", "arrivals": "atlas.short_arrivals", "departures": "atlas.short_departures",
 	"married": "atlas.short_married", "divorced": "atlas.short_divorced", "fertility": "atlas.short_fertility",
-	"sex_ratio_at_birth": "atlas.short_sex_ratio", "ageing_index": "atlas.short_ageing",
+	"sex_ratio_at_birth": "atlas.short_sex_ratio", "ageing_index": "atlas.short_ageing", "elderly_share": "atlas.short_elderly",
 	"prenatal_screening": "atlas.short_prenatal", "newborn_screening": "atlas.short_newborn", "premarital_check": "atlas.short_premarital",
 }
 

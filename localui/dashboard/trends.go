@@ -82,7 +82,26 @@ func (v *view) events(key, first, second string, height float64) panel {
 		p.Rows = append(p.Rows, []cell{{Text: m.To.Vi()}, v.figure(a, v.of(a, course.Place, m)), v.figure(b, v.of(b, course.Place, m))})
 	}
 	p.Drawing = c.Drawing(v.Decimal)
-	p.Finding = v.qualify(v.monthsFinding(a, b, c.Lines[0].Values, c.Lines[1].Values), course)
+	if !v.fewBooks(v.place) {
+		p.Finding = v.qualify(v.monthsFinding(a, b, c.Lines[0].Values, c.Lines[1].Values), course)
+	}
+	return p
+}
+
+// reportedEvents charts the events in the report of the selected months.
+func (v *view) reportedEvents() panel {
+	p := panel{Title: v.Text("atlas.reported_events"), Heads: v.texts("atlas.indicator", "atlas.value"), Links: v.viewLinks("births"), plotted: 1, bars: true}
+	var bars []chart.Bar
+	for _, code := range []string{"births", "deaths", "arrivals", "departures", "married", "divorced"} {
+		i := named(code)
+		if v.booksOnly(i, v.place) {
+			continue
+		}
+		c := v.figure(i, v.current(i))
+		bars = append(bars, chart.Bar{Name: v.shortLabel(i), Text: c.Text, Value: c.value})
+		p.Rows = append(p.Rows, []cell{{Text: i.Name.In(v.Lang)}, c})
+	}
+	p.Drawing = chart.Bars(p.Title, "", 0, bars)
 	return p
 }
 
