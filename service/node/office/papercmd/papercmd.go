@@ -35,18 +35,19 @@ var (
 )
 
 // HubCommand is 'hub paper'.
-var HubCommand = hubLevel.command(op.Do(Server.importCommunes, hubLevel.showResults),
+var HubCommand = hubLevel.command(op.Op{Route: "POST /v1/paper/import", Action: op.Do(Server.importCommunes, hubLevel.showResults)},
 	"Enter the forms 01-DSX, 02-DSX and 03-DSX of communes without a station.\nThe province's sums use them where a station's closed book and carried totals have no value.\n"+
 		"For a former commune that a book lacks, write COMMUNE as CODE/NAME.\n"+
 		"For the province's own total of a past year, which comparisons use, write COMMUNE as total.", bookCommands...)
 
 // NationCommand is 'nation paper'.
-var NationCommand = nationLevel.command(op.Do(Server.importProvinces, nationLevel.showResults),
+var NationCommand = nationLevel.command(op.Op{Route: "POST /v1/paper/import", Action: op.Do(Server.importProvinces, nationLevel.showResults)},
 	"Enter the totals of provinces without a hub, in the rows of the forms 01-DSX, 02-DSX and 03-DSX.\n"+
 		"The nation's sums use them unless a hub's sum is complete. A sum of editions prefers the province's edition.\n"+
 		"For the country's own total of a past year, which comparisons use, write PROVINCE as total.")
 
-func (l level) command(importFiles op.Action, long string, more ...op.Op) op.Op {
+// command returns the level's command. importFiles has the route and the action of its import, whose flags differ by level.
+func (l level) command(importFiles op.Op, long string, more ...op.Op) op.Op {
 	arg := strings.ToUpper(l.sender)
 	dir := " --dir " + l.server
 	march := " --period 2026-03" + dir
@@ -68,7 +69,7 @@ func (l level) command(importFiles op.Action, long string, more ...op.Op) op.Op 
 			Long: "Import reports from spreadsheets, ZIP files, or all files in a folder.\nEach file's title and name give its " + l.sender + " and period.\n" +
 				"--period is for files that name none; with --" + l.sender + ", it overrides the file.\n" +
 				"Reports without faults or questions are saved; the command fails if others remain.",
-			Route: "POST /v1/paper/import", JSONWarns: true, Action: importFiles,
+			Route: importFiles.Route, JSONWarns: true, Action: importFiles.Action,
 		}, {
 			Use: "withdraw " + arg, Short: "Take a report out of all sums", Example: l.example + march,
 			Route: "POST /v1/paper/withdraw", Action: l.withdraw(true),
