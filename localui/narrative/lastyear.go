@@ -104,6 +104,14 @@ func (p *period) rateChange(item yearplan.Item, f rates.Figure) string {
 	if reportNow.Known && reportThen.Known || f.ExceedsBooks {
 		now, then = reportNow.Figure, reportThen.Figure
 	}
+	if p.usesOwnTotal {
+		if !reportThen.ExceedsBooks { // the total lacks the rows, and last year's books cover fewer places
+			return ""
+		}
+		if f.Parts == len(p.sum.Lines) && !f.LacksMonths { // the sum alone would give another mean population
+			now = f.Figure
+		}
+	}
 	if !now.Known || !then.Known || now.Small || then.Small {
 		return ""
 	}

@@ -12,12 +12,18 @@ import (
 	"tramxa/replication/province/provincetest"
 )
 
-func TestAgainstTotalsOf2025(t *testing.T) {
+// wholeProvince returns a hub with the list of its two communes, after the end of the year.
+func wholeProvince(t *testing.T) *provincetest.Fixture {
 	w := provincetest.Empty(t, 0, year.From)
 	units := []fsm.UnitRow{{Code: "99001", Kind: "xa", Name: "Thử 1", Province: "52"}, {Code: "99002", Kind: "xa", Name: "Thử 2", Province: "52"}}
 	must(t, w.Hub.AddUnits(t.Context(), units))
 	w.Today = year.To.Last().AddDays(10)
 	w.SetDay(w.Today)
+	return w
+}
+
+func TestAgainstTotalsOf2025(t *testing.T) {
+	w := wholeProvince(t)
 	enter := func(code string, m report.Months, boys, girls, persons int) {
 		t.Helper()
 		totals := map[string]int{"births": boys + girls, "births_male": boys, "births_female": girls, "end": persons}
@@ -44,6 +50,25 @@ func TestAgainstTotalsOf2025(t *testing.T) {
 
 	enter("99002", lastYear, 1150, 1050, 193000)
 	want("4.410 trẻ; tăng 210 trẻ", "404.000 người; tăng 3.000 người")
+}
+
+// The communes' rate uses their populations of January, which the sum of the year does not have.
+func TestOneRateAgainstOwnTotal(t *testing.T) {
+	w := wholeProvince(t)
+	enter := func(code string, m report.Months, births, persons int) {
+		t.Helper()
+		totals := map[string]int{"births": births, "end": persons}
+		must(t, docstore.Write(t.Context(), w.Hub, paper.Report{Commune: code, From: m.From, To: m.To, Totals: totals}.Edit()))
+	}
+	enter(paper.Own, reports.YearBefore(year), 5760, 400000)
+	enter("99001", reports.YearBefore(year), 2900, 190000)
+	enter("99001", year, 2700, 206000)
+	enter("99002", year, 2700, 202000)
+	// 5,400 births in a mean population of 400,000 are 13.5‰, and 5,760 in 400,000 are 14.4‰.
+	const want = "13,5‰ (tính trên 2 xã, phường); giảm 0,9 điểm phần nghìn so với cùng kỳ năm trước."
+	if text := textOf(t, w, year); !strings.Contains(text, want) {
+		t.Errorf("got a draft without %q, want it in:\n%s", want, text)
+	}
 }
 
 func TestHamletsBookLeavesCommuneIncomplete(t *testing.T) {
