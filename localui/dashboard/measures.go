@@ -22,7 +22,9 @@ func (v *view) measuresPage() *document {
 	}
 	for _, t := range demography.Tables(books, v.months, v.sum(v.place, v.months)) {
 		p := v.measure(t)
-		d.Tiles = append(d.Tiles, v.headlines(t)...)
+		if !v.fewBooks(v.place) {
+			d.Tiles = append(d.Tiles, v.headlines(t)...)
+		}
 		if t.Code == "fertility_by_age" && p.Rows != nil {
 			d.Panels = append(d.Panels, barsOf(p))
 		}

@@ -70,3 +70,11 @@ func TestAnnexSaysWhetherProvinceHasSigned(t *testing.T) {
 		}
 	}
 }
+
+// The second quarter's form has not arrived, but the first one's says how small the book is.
+func TestFewBooksBeforeThePaperArrives(t *testing.T) {
+	w, first := smallBook(t), report.QuarterOf(year.From)
+	form := paper.Report{Commune: "99002", From: first.From, To: first.To, Layout: "02-DSX/2026", Totals: map[string]int{"end": 30000, "births": 97}}
+	must(t, docstore.Write(t.Context(), w.Hub, form.Edit()))
+	documenttest.Holds(t, textOf(t, w, first.Step(1)), "!Tỷ suất sinh thô là", "(300 người, chưa đại diện cho số chung)")
+}

@@ -79,7 +79,7 @@ func nearby(m report.Months) []report.Months {
 }
 
 // FewBooks reports whether the books hold under half of the reported population of a part, or of the territory if
-// code is "". If m has no report, the population is that of the last report with paper.
+// code is "". If m has no report, or its paper has not arrived, the population is that of the last report with paper.
 func (t *Territory) FewBooks(code string, m report.Months) bool {
 	s := t.sum(m)
 	few, ok := s.fewBooks[code]
@@ -90,9 +90,14 @@ func (t *Territory) FewBooks(code string, m report.Months) bool {
 	return few
 }
 
+// mayAwaitPaper reports whether p has no book, or stands for a territory that lacks some of its parts.
+func mayAwaitPaper(p Part) bool {
+	return p.Report == nil || p.Report.NoData || p.Group && p.Code == "" && !p.Complete
+}
+
 func (t *Territory) fewBooks(code string, m report.Months) bool {
 	reported := m
-	if t.sum(m).parts == nil {
+	if s := t.sum(m); s.parts == nil || !s.exceedsBooks && slices.ContainsFunc(s.partsOf(code), mayAwaitPaper) {
 		periods := endedBy(m.To)
 		n := slices.IndexFunc(periods, func(o report.Months) bool { return t.sum(o).exceedsBooks })
 		if n < 0 {
