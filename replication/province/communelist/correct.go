@@ -151,6 +151,7 @@ func Correct(ctx context.Context, h *hub.Hub, by staff.Actor) ([]Correction, err
 	if err := by.MayManage(); err != nil {
 		return nil, err
 	}
+	h.CatchUp(ctx) // the day of a new code depends on the last paper report
 	list, err := Corrections(h)
 	if err != nil || len(list) == 0 {
 		return nil, err

@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/reporting/summary"
 	"tramxa/replication/docstore"
+	"tramxa/replication/hub"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 )
@@ -68,6 +69,11 @@ func (o Office) Sign(ctx context.Context, by staff.Actor, q Request) (Edition, e
 	}
 	if err := cmp.Or(o.Bar(q.Months), q.clean()); err != nil {
 		return Edition{}, err
+	}
+	if h, ok := o.Store.(*hub.Hub); ok { // a follower may lack a report that another node has saved
+		if err := h.SyncWithLeader(ctx); err != nil {
+			return Edition{}, err
+		}
 	}
 	earlier, err1 := o.Of(q.Months)
 	sum, err2 := o.Current(ctx, q.Months)
