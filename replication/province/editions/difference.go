@@ -64,10 +64,18 @@ func lineOf(sum *submissions.Sum, code string) submissions.Line {
 	return submissions.Line{}
 }
 
-// changes compares two reports in the rows of form, by a station's rule. Either may be nil.
+// changes compares two reports in the rows of form. Either may be nil. It adds to a station's rule the rows that
+// have become blank, because a corrected paper report can take back any figure, even a zero.
 func changes(form, was, is *report.Report) (list []Change) {
-	for _, c := range (report.DueEdition{Signed: inRowsOf(form, was), Now: inRowsOf(form, is)}).Changes() {
+	was, is = inRowsOf(form, was), inRowsOf(form, is)
+	for _, c := range (report.DueEdition{Signed: was, Now: is}).Changes() {
 		list = append(list, Change(c))
+	}
+	for i, row := range was.Rows {
+		blanked := Change{Code: row.Code, Vi: row.Vi, En: row.En, Was: row.Cell()}
+		if blanked.Was != "" && is.Rows[i].Cell() == "" && !slices.Contains(list, blanked) {
+			list = append(list, blanked)
+		}
 	}
 	return list
 }

@@ -245,3 +245,15 @@ func TestYearOfTheLargestProvince(t *testing.T) {
 		t.Errorf("got %s births in %d communes, want %d in 168", got, len(sum.Lines), want)
 	}
 }
+
+func TestZeroThatBecomesUnknownIsADifference(t *testing.T) {
+	p := newProvince(t, 2)
+	p.file(99002, "2026-Q1", map[string]int{"births": 30, "deaths": 0, "end": 9000})
+	p.sign("2026-Q1", "")
+	p.file(99002, "2026-Q1", map[string]int{"births": 30, "end": 9000})
+	s, err := p.Status(t.Context(), months("2026-Q1"))
+	must(t, err)
+	if len(s.Parts) != 1 || len(s.Parts[0].Changes) != 1 || s.Parts[0].Changes[0].Was != "0" || s.Parts[0].Changes[0].Is != "" {
+		t.Errorf("got %+v, want one commune whose 0 deaths have become blank", s.Difference)
+	}
+}
