@@ -57,6 +57,11 @@ func (h *hubPages) sumSource(scope selection, m report.Months) (submissions.Sour
 	return h.officeOf(scope.Scope).Select(m, number), err
 }
 
+// namesEdition reports whether a request selects an edition by its number.
+func (h *hubPages) namesEdition(scope selection) bool {
+	return h.signs() && scope.Code == "" && scope.edition != "" && scope.edition != editionpages.Latest
+}
+
 // editionState returns the state of the signing for the page of a sum, or nil if the sum is not the office's own.
 func (h *hubPages) editionState(r *http.Request, v *localui.Visit, q submissions.Query, sum *submissions.Sum) (*editionpages.State, error) {
 	scope := selectionOf(r.Context())

@@ -89,4 +89,5 @@ func TestPagesKeepTheSignedReportAfterACorrection(t *testing.T) {
 		t.Error("got another PDF of edition 1 after the reissue, want the same")
 	}
 	o.open("/tong-hop?ky=2026-Q1&ban=3", nil, 404, "chưa có bản ký ấy")
+	o.open("/tong-hop.csv?ky=2026-Q1&ban=1&mau=01-DSX", nil, 404, "chưa có bản ký ấy")
 }

@@ -121,6 +121,9 @@ func (h *hubPages) sumOf(r *http.Request) (submissions.Query, *submissions.Sum, 
 		return a, nil, err
 	}
 	sum, err := submissions.Aggregate(r.Context(), source, a)
+	if err == nil && sum.Cover.Edition == nil && h.namesEdition(selectionOf(r.Context())) { // it has another form or other borders
+		return a, nil, editions.ErrNoEdition
+	}
 	return a, sum, err
 }
 
