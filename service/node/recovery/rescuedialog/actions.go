@@ -311,7 +311,7 @@ func (m *Menu) newPassword(ctx context.Context) error {
 		return err
 	}
 	for {
-		once, err := m.askPassword(rtNew)
+		once, err := m.askNewPassword(rtNew)
 		if err != nil {
 			return err
 		}

@@ -58,28 +58,31 @@ func (m *Menu) ask(t i18n.Text, args ...any) (string, error) {
 	return strings.TrimSpace(line), err
 }
 
-// askPassword is like askVerbatim but hides the input at a terminal.
+// askPassword is like askVerbatim but hides the input at a terminal. It accepts any bytes, because releases
+// before 0.7.0 could store a password in a code page.
 func (m *Menu) askPassword(t i18n.Text, args ...any) (string, error) {
 	if m.interrupted || !cliout.IsTerminal(m.Std.In) {
-		password, err := m.askVerbatim(t, args...)
-		if err := cliout.CheckSecret(password); err != nil {
-			m.say(rtFailed, err)
-			return "", errEndOfInput // the script's next lines would answer the wrong prompts
-		}
-		return password, err
+		return m.askVerbatim(t, args...)
 	}
-	password, err := cliout.Stdio{In: m.Std.In, Err: m.Out}.AskSecret(m.textf(t, args...), cliout.Hidden)
+	spellings, err := cliout.Stdio{In: m.Std.In, Err: m.Out}.AskExistingSecret(m.textf(t, args...), cliout.Hidden)
 	if errors.Is(err, cliout.ErrInterrupted) {
 		m.interrupted = true
 		return "", err
 	}
 	if err != nil {
-		if password != "" { // the terminal is not set to UTF-8
-			m.say(rtFailed, err)
-		}
 		return "", errEndOfInput
 	}
-	return password, nil
+	return spellings[0], nil
+}
+
+// askNewPassword is like askPassword, but refuses a password that fails [cliout.CheckSecret].
+func (m *Menu) askNewPassword(t i18n.Text, args ...any) (string, error) {
+	password, err := m.askPassword(t, args...)
+	if err := cliout.CheckSecret(password); err != nil {
+		m.say(rtFailed, err)
+		return "", errEndOfInput // a script's next lines would answer the wrong prompts
+	}
+	return password, err
 }
 
 // askVerbatim is like ask but keeps spaces, which may be part of a password.

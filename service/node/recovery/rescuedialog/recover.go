@@ -169,7 +169,7 @@ func (m *Menu) askHeadPassword(ctx context.Context, p *recovery.Plan, r recovery
 		if len(r.Heads) > 1 {
 			login, _ = m.ask(rtWhichHead, strings.Join(r.Heads, ", "))
 		}
-		password, _ := m.askPassword(rtHeadPassword, login)
+		password, _ := m.askNewPassword(rtHeadPassword, login)
 		if password == "" {
 			return false
 		}
