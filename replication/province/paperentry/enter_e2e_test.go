@@ -130,3 +130,16 @@ func TestChecksAcrossMerger(t *testing.T) {
 	enterRow(t, w, "2026-Q4", "end", "30000", Unconfirmed)
 	enterRow(t, w, "2026-Q4", "end", "70000", Saved)
 }
+
+// Commune 99001 has the code 99009 from 1 August. A third quarter under the old code would count August twice.
+func TestQuarterAcrossNewCode(t *testing.T) {
+	w := provincetest.Empty(t, 1, firstMonth)
+	w.SetDay((firstMonth + 12).First())
+	_, err := borders.Apply(t.Context(), w.Hub, staff.AtConsole, borders.Request{Kind: borders.Merge, Day: "2026-08-01", From: []string{"99001"}, To: "99009 Xã Thử 1"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	enterRow(t, w, "2026-Q2", "births", "90", Saved)
+	enterRow(t, w, "2026-07", "births", "33", Saved)
+	enterRow(t, w, "2026-Q3", "births", "99", Refused)
+}

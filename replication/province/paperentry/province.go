@@ -134,6 +134,22 @@ func (p *province) commune(code string, m report.Months) (Commune, *i18n.Error) 
 		i18n.Errorf("Tỉnh không có xã mã “%s” trong %s.", "The province has no commune with the code “%s” in %s.", code, formtotals.PeriodName(m))
 }
 
+// newCode returns the code of the former commune c if its merger changed nothing else, and otherwise "".
+func (p *province) newCode(c Commune) string {
+	for _, change := range p.changes {
+		if change.Kind != borders.Merge || change.Day != c.Merged || !change.Founds || len(change.From) != 1 {
+			continue
+		}
+		joins := func(other borders.Change) bool {
+			return other.ID != change.ID && other.Day == change.Day && (other.Alters(change.To.Code) || other.Alters(c.Code))
+		}
+		if change.From[0].Code == c.Code && change.To.Name == c.Name && !slices.ContainsFunc(p.changes, joins) {
+			return change.To.Code
+		}
+	}
+	return ""
+}
+
 // layout returns the layout in which the province sums the months m.
 func (p *province) layout(m report.Months) (report.Layout, *i18n.Error) {
 	l, err := submissions.PaperLayout(p.adopted, m)

@@ -210,6 +210,11 @@ func (p *province) validate(d *draft) {
 	if day := commune.Merged; !day.IsZero() && day.Days() <= d.Months.From.First().Days() && !d.old.Found() {
 		d.ask("", "%s đã sáp nhập từ %s. Báo cáo này chỉ gồm phần xã cũ?", "%s merged on %s. Does this report cover only the former commune?", commune.Title(), day.Vi())
 	}
+	// A former commune's report would count for its months alone, and the new code's months would be added again.
+	if code := p.newCode(commune); code != "" && d.Months.From < population.PeriodOf(commune.Merged) && !d.old.Found() {
+		d.refuse("", "%s mang mã %s từ %s. Hãy nhập báo cáo này với mã ấy.", "%s has had the code %s since %s. Enter this report under that code.",
+			commune.Title(), code, commune.Merged.Vi())
+	}
 	d.warnOfMergers(commune)
 	p.askAboutPart(d)
 	d.parse(p.ofProvinces())
