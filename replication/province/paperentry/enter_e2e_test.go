@@ -56,7 +56,7 @@ func TestSaveAfterConcurrentChange(t *testing.T) {
 	w := provincetest.Empty(t, 1, firstMonth)
 	d := &draft{values: map[string]string{"1": "5"}}
 	d.Commune.Code, d.Months = "99001", report.Months{From: firstMonth, To: firstMonth}
-	err := view(w.Hub, func(p *province) error {
+	err := view(t.Context(), AtHub(w.Hub), func(p *province) error {
 		p.review(t.Context(), []*draft{d})
 		return nil
 	})
@@ -64,7 +64,7 @@ func TestSaveAfterConcurrentChange(t *testing.T) {
 		t.Fatalf("review: got %s, %v, want %s", d.State, err, Ready)
 	}
 	enterRow(t, w, "2026-01", "births", "4", Saved)
-	if err := d.save(t.Context(), w.Hub, staff.AtConsole); err != nil || d.State != Refused {
+	if err := d.save(t.Context(), AtHub(w.Hub), staff.AtConsole); err != nil || d.State != Refused {
 		t.Errorf("save: got %s, %v, want %s", d.State, err, Refused)
 	}
 	enterRow(t, w, "2026-01", "births", "4", Unchanged)
@@ -98,7 +98,7 @@ func TestReportedBeforeCountsParts(t *testing.T) {
 			t.Fatal(err)
 		}
 		var got bool
-		err := view(w.Hub, func(p *province) (err error) {
+		err := view(t.Context(), AtHub(w.Hub), func(p *province) (err error) {
 			got, err = paper.ReportedBefore(p.v, tt.commune, tt.month)
 			return err
 		})
