@@ -148,7 +148,7 @@ func (p *scene) elsewhere(leaf string) bool {
 	word, _, _ := strings.Cut(leaf, " ")
 	places := map[string][]string{
 		"district": {"cmd/tramxa/testdata/script/district.txtar", "cmd/tramxa/testdata/script/district_backup.txtar"},
-		"nation":   {"cmd/tramxa/nationguide_test.go", "cmd/tramxa/nationmatch_test.go"},
+		"nation":   {"cmd/tramxa/nationguide_test.go", "cmd/tramxa/nationmatch_test.go", "cmd/tramxa/nationeditions_test.go"},
 		"machine":  {"cmd/tramxa/testdata/script/machine.txtar", "images/*/etc/systemd/system/*.service"},
 		"update":   {"cmd/tramxa/testdata/script/update.txtar", "images/overlay/etc/systemd/system/*.service"},
 		"service":  {"service/servicetest/*_test.go"},
@@ -227,6 +227,7 @@ func (p *scene) calls() []call {
 		{command: "hub audit", dir: "tinh"},
 		{command: "hub access", dir: "tinh"},
 		{command: "hub moves", dir: "tinh"},
+		{command: "hub editions", dir: "tinh"},
 		{command: "hub units", dir: "tinh", args: []string{"list"}},
 		{command: "hub units", dir: "tinh", args: []string{"import", in("units.csv")}},
 		{command: "hub notice", dir: "tinh", args: []string{"Thứ ba tới, 8 giờ.", "--title", "Tập huấn"}},

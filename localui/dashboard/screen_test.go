@@ -21,13 +21,14 @@ import (
 )
 
 // visibleWords returns all that a reader sees without scrolling, with header, menu and the
-// labels of charts. A word is a run of characters that has a letter, so a Vietnamese syllable is one.
+// labels of charts, but without the practice banner. A word is a run of characters that has a letter,
+// so a Vietnamese syllable is one.
 const visibleWords = `(() => {
 	const words = [];
 	const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT), range = document.createRange();
 	while (walker.nextNode()) {
 		const text = walker.currentNode;
-		if (text.parentElement.closest(".sr, .skip, title") || !text.parentElement.checkVisibility()) continue;
+		if (text.parentElement.closest(".sr, .skip, .practice, title") || !text.parentElement.checkVisibility()) continue;
 		for (const m of text.data.matchAll(/\S+/g)) {
 			range.setStart(text, m.index);
 			range.setEnd(text, m.index + m[0].length);

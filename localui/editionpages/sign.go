@@ -101,10 +101,7 @@ func (b *signBody) fill(r *http.Request, v *localui.Visit, o editions.Office, ma
 	if r.Method == http.MethodPost {
 		return nil
 	}
-	last := s.Latest()
-	if last.Number == 0 {
-		last, err = o.Newest()
-	}
+	last, err := o.Precedent(m)
 	b.Maker, b.Head = cmp.Or(last.Maker, v.User.Name), last.Head
 	return err
 }

@@ -105,9 +105,13 @@ func (o Office) InYear(year int) ([]Edition, error) {
 	return all, err
 }
 
-// Newest returns the last edition of the latest signed period, or the zero Edition.
-func (o Office) Newest() (Edition, error) {
-	all, err := o.list(docstore.Range{Backward: true, Limit: 1})
+// Precedent returns the edition whose signers a signing of m proposes: the last of m, or else that of the latest
+// signed period. It returns the zero Edition if there is none.
+func (o Office) Precedent(m report.Months) (Edition, error) {
+	all, err := o.list(docstore.Range{Prefix: submissions.IssuedPrefix(m), Backward: true, Limit: 1})
+	if err == nil && len(all) == 0 {
+		all, err = o.list(docstore.Range{Backward: true, Limit: 1})
+	}
 	if len(all) == 0 {
 		return Edition{}, err
 	}

@@ -43,7 +43,7 @@ func (o Office) sign(ctx context.Context, q signRequest) (editions.Edition, erro
 	if err != nil {
 		return editions.Edition{}, err
 	}
-	last, err := office.Newest()
+	last, err := office.Precedent(m)
 	if err != nil {
 		return editions.Edition{}, err
 	}
