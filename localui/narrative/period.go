@@ -72,7 +72,7 @@ func Period(ctx context.Context, source submissions.Source, q submissions.Query,
 	p.rates = p.territory(ctx, map[report.Months]lines{q.Months: p.sum.Lines})
 	p.matched = p.territory(ctx, map[report.Months]lines{p.compared: p.now, reports.YearBefore(p.compared): p.then})
 	p.judge()
-	if c := p.sum.Cover; c.Lacks("") || len(c.Provisional) > 0 {
+	if p.sum.Cover.IsProvisional() {
 		p.Remark = reports.Provisional
 	}
 	p.scope()
