@@ -41,6 +41,7 @@ const (
 	maxInflated = 2 << 20 // body or totals
 	maxValues   = 1 << 17 // JSON values in a body
 	maxParts    = 256     // parts or pools
+	maxIssued   = 1000    // editions; the nation stores those of each period in a transaction
 )
 
 // Errors for summaries that cannot be accepted.
@@ -362,6 +363,9 @@ func (s *Summary) check() error {
 	}
 	if s.Due.Days < 0 || s.Due.Days > 100 {
 		return errors.New("invalid deadline")
+	}
+	if len(s.Issued) > maxIssued {
+		return errors.New("too many editions")
 	}
 	for _, l := range s.Layouts {
 		if err := l.Check(); err != nil {

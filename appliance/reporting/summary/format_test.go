@@ -135,6 +135,7 @@ func TestVerifyRejectsBadSummaries(t *testing.T) {
 		"an unknown formula":     func(s *Summary) { s.Layouts[0].Rows[0].Formula = "stock(" },
 		"unsorted gaps":          func(s *Summary) { s.Members[0][0].Span.Gaps = []population.Period{s.Month, s.Month - 1} },
 		"an endless deadline":    func(s *Summary) { s.Due.Days = 1 << 30 },
+		"too many editions":      func(s *Summary) { s.Issued = make([]SentEdition, maxIssued+1) },
 		"too many values":        func(s *Summary) { s.Book.Areas.Units = make([]string, maxValues+1) },
 	} {
 		s := example()
