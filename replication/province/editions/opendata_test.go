@@ -83,6 +83,23 @@ func TestOpenDataOfProvinceOnPaperWithHub(t *testing.T) {
 	n.checkOpenData(true, tally{h.code: want})
 }
 
+func TestOpenDataOfHubWithPartOfTheList(t *testing.T) {
+	random := rand.New(rand.NewPCG(91, 3))
+	h := newHub(t, "52", random)
+	n, year := newNation(t, random, h), report.YearOf(in2026(1))
+	h.keepYear()
+	for _, p := range h.senders {
+		h.enter(p, year)
+	}
+	n.feed(h)
+	for i := range n.provinces {
+		n.provinces[i].Communes = 135
+	}
+	want := h.tally(year).sum("")
+	want.complete = false
+	n.checkOpenData(false, tally{h.code: want})
+}
+
 // checkOpenData compares the totals of the nation and of each province in the file of 2026 with a tally.
 func (n *testNation) checkOpenData(signed bool, want tally) {
 	n.t.Helper()

@@ -72,6 +72,8 @@ func (n *Nation) Preview(ctx context.Context, m report.Months) (Edition, []byte,
 		}
 		l := official.Lines[i]
 		if official.Cover.Edition == nil && l.Edition == 0 && l.Communes.PaperProvinces == 0 {
+			states[s.Code] = withUnlisted(states[s.Code], l)
+			books[s.Code] = withUnlisted(books[s.Code], l)
 			continue
 		}
 		// The nation has only the total of an edition or of a form.
@@ -118,6 +120,14 @@ func (n *Nation) Preview(ctx context.Context, m report.Months) (Edition, []byte,
 	}
 	csv, err := e.encode(rows)
 	return e, csv, err
+}
+
+// withUnlisted adds to c the communes that a province's line has and the list of its hub lacks.
+func withUnlisted(c coverage.Counts, l submissions.Line) coverage.Counts {
+	if c.Total() > 0 {
+		c.NotJoined += max(0, l.Communes.Total()-c.Total())
+	}
+	return c
 }
 
 // official returns the nation's report for m. It has no lines if the year is older than the forms.

@@ -37,10 +37,9 @@ func (r *provinceReader) totalOf(layout report.Layout, q Query) (provinceTotal, 
 	return s.total(layout, q.Months, fromHub), nil
 }
 
-// coversProvince reports whether t is complete for the whole province. A hub without the list of communes calls
-// the few that it knows complete. The margin allows for mergers.
+// coversProvince reports whether t is complete for the whole province.
 func (r *provinceReader) coversProvince(t provinceTotal) bool {
-	return t.communes.Reported() == t.communes.Total() && r.coversMost(t)
+	return t.communes.Reported() == t.communes.Total() && r.unlisted(t.communes) == 0
 }
 
 // coversMost reports whether t has figures of nine tenths of the province's communes.

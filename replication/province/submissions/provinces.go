@@ -105,11 +105,19 @@ func (v *provincesView) land(day population.Date) *borders.Map {
 	return land
 }
 
-// count adds the states of a province's communes to c. A province without communes counts as not joined.
-func (c *CommuneCoverage) count(p *provinceReader, communes coverage.Counts) {
-	if communes.Total() == 0 {
-		communes.NotJoined = max(p.Communes, 1)
+// unlisted returns how many communes of the province the given states omit. A hub calls the communes of its list
+// complete, however few they are. A list that lacks up to a tenth counts as whole, because communes merge.
+func (p *Province) unlisted(communes coverage.Counts) int {
+	all := max(p.Communes, 1)
+	if 10*communes.Total() >= 9*all {
+		return 0
 	}
+	return all - communes.Total()
+}
+
+// count adds the states of a province's communes to c. Those that its hub does not list count as not joined.
+func (c *CommuneCoverage) count(p *provinceReader, communes coverage.Counts) {
+	communes.NotJoined += p.unlisted(communes)
 	c.Communes.Merge(communes)
 	c.State = c.Communes.State()
 	c.paper, c.paperComplete = c.Communes.Paper, c.Communes.Reported() == c.Communes.Total()
@@ -194,6 +202,9 @@ func (v *provincesView) aggregate(ctx context.Context, q Query) (*Sum, error) {
 				basis = coverage.Mixed
 			}
 			t.report.Unit = p.Code
+			if p.unlisted(t.communes) > 0 {
+				markIncomplete(t.report)
+			}
 			reports = append(reports, t.report)
 		}
 		if received {
@@ -219,6 +230,14 @@ func (v *provincesView) aggregate(ctx context.Context, q Query) (*Sum, error) {
 	sum.Cover.PaperUnused = paperUnused
 	sum.noteEditions()
 	return sum, nil
+}
+
+// markIncomplete marks every row of r that has a value as incomplete.
+func markIncomplete(r *report.Report) {
+	for i := range r.Rows {
+		row := &r.Rows[i]
+		row.Incomplete = !row.Heading && !row.Blank
+	}
 }
 
 // oneProvinceView is the View of one province at the nation. Its parts are communes, but an edition or the province's
