@@ -196,8 +196,10 @@ var reasons = map[State]submissions.Reason{
 }
 
 func (f *Figures) sourceOf(p ProvinceStatus) submissions.Province {
-	// The built-in communes count as missing until the province sends its own list.
 	source := submissions.Province{Code: p.Code, Name: p.Name, Communes: len(communelist.Of(p.Code)), Contact: p.FedAt, Version: string(p.State), Reason: reasons[p.State]}
+	if p.State != Misplaced {
+		source.Key = p.Key
+	}
 	if p.State.Shown() {
 		f.mu.Lock()
 		defer f.mu.Unlock()
@@ -271,5 +273,5 @@ func (t summaryTables) Load(ctx context.Context, province string, keys []summary
 			return nil, t.withdraw(p, Invalid, fmt.Errorf("summary of station %d for %s: %w", k.Station, k.Month, err))
 		}
 	}
-	return list, submissions.KeepEditions(ctx, t.store, province, editions)
+	return list, submissions.KeepEditions(ctx, t.store, t.sourceOf(p), editions)
 }

@@ -9,9 +9,13 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/reporting/summary"
 	"tramxa/replication/nation"
 	"tramxa/replication/postgres"
 	"tramxa/replication/province/staff"
+	"tramxa/replication/province/submissions"
 )
 
 func TestHubThatFedAnotherProvince(t *testing.T) {
@@ -42,8 +46,11 @@ func TestHubThatFedAnotherProvince(t *testing.T) {
 	}
 	feed("01", "aa", "23764", "00004")
 	want("current silent silent") // nothing contradicts it yet, so the key is pinned for 01
+	keepEdition(t, store, submissions.Province{Code: "01", Key: strings.Repeat("aa", 32)})
+	wantEdition(t, store, 1)
 	feed("52", "aa", "23764", "23764")
 	want("misplaced silent current")
+	wantEdition(t, store, 0)
 	feed("04", "aa", "01273", "01273")
 	want("misplaced misplaced current")
 	if err := store.AcceptKey(t.Context(), staff.Entry{}, "04", strings.Repeat("aa", 8)); err == nil {
@@ -54,6 +61,34 @@ func TestHubThatFedAnotherProvince(t *testing.T) {
 	want("silent misplaced current")
 	feed("01", "bb", "00004", "00004")
 	want("current misplaced current")
+	wantEdition(t, store, 0)
+}
+
+var march = report.Months{From: population.MonthPeriod(2026, 3), To: population.MonthPeriod(2026, 3)}
+
+// keepEdition stores a first edition of march, as if p had sent it.
+func keepEdition(t *testing.T, store *nation.Store, p submissions.Province) {
+	layout, err := summary.Period{Months: march}.Layout(nil)
+	must(t, err)
+	r, err := report.Empty(layout, march)
+	must(t, err)
+	e := summary.SentEdition{ID: "1", Issued: summary.Issued{Number: 1, Total: report.Pack(r)}}
+	must(t, submissions.KeepEditions(t.Context(), store, p, []summary.SentEdition{e}))
+}
+
+// wantEdition checks which edition of the first province the nation adds for march.
+func wantEdition(t *testing.T, store *nation.Store, want int) {
+	t.Helper()
+	figures := nation.NewFigures(store, time.Now)
+	_, err := figures.Refresh(t.Context())
+	must(t, err)
+	scopes, err := figures.Scopes(population.Date{})
+	must(t, err)
+	sum, err := submissions.Aggregate(t.Context(), scopes[0].Source, submissions.Query{Months: march, Editions: true})
+	must(t, err)
+	if got := sum.Lines[0].Edition; got != want {
+		t.Errorf("got edition %d, want %d", got, want)
+	}
 }
 
 func TestInitExplainsARefusedConnection(t *testing.T) {

@@ -222,7 +222,7 @@ func (n *testNation) feed(h *testHub) {
 		n.summaries[h.code][signed.Key] = signed
 		s, err := signed.DecodeBody()
 		must(n.t, err)
-		must(n.t, submissions.KeepEditions(n.t.Context(), n.Store, h.code, s.Issued))
+		must(n.t, submissions.KeepEditions(n.t.Context(), n.Store, submissions.Province{Code: h.code}, s.Issued))
 	}
 }
 

@@ -57,7 +57,7 @@ func (n *testNation) feed() {
 		signed := n.store.all[key]
 		s, err := signed.Decode()
 		must(n.t, err)
-		must(n.t, KeepEditions(n.t.Context(), n.archive.Documents, "99", s.Issued))
+		must(n.t, KeepEditions(n.t.Context(), n.archive.Documents, n.provinces[0], s.Issued))
 	}
 }
 
@@ -212,9 +212,7 @@ func TestNationAddsEditions(t *testing.T) {
 	n.wantIssued("2026-Q2", "2026-Q2 1, 2026-Q2 2 sót 76→77")
 
 	// The hub is restored from a backup that has only the first edition.
-	second, err := IssuedReports.Read(n.Hub, IssuedKey(n.months("2026-Q2"), 2))
-	must(t, err)
-	must(t, docstore.Write(t.Context(), n.Hub, IssuedReports.Remove(second)))
+	n.forget("2026-Q2", 2)
 	correct(70)
 	n.feed()
 	n.want("99", "2026-Q2", true, "77 33 21016 9+ complete edition 2")
@@ -321,4 +319,67 @@ func TestProvincesOnPaper(t *testing.T) {
 	// A hub that knows only two of the province's communes is not complete.
 	n.provinces[0].Communes = 135
 	n.want("99", "2026-Q2", false, "999 99 29999 99 complete paper")
+}
+
+// forget removes the hub's editions from the given number on, as a restore does.
+func (n *testNation) forget(period string, number int) {
+	for ; ; number++ {
+		d, err := IssuedReports.Read(n.Hub, IssuedKey(n.months(period), number))
+		must(n.t, err)
+		if !d.Found() {
+			return
+		}
+		must(n.t, docstore.Write(n.t.Context(), n.Hub, IssuedReports.Remove(d)))
+	}
+}
+
+func TestEditionsOfAReplacedHubDoNotCount(t *testing.T) {
+	n := newTestNation(t)
+	n.provinces[0].Key = "wrong"
+	n.sign("2026-Q1", 1, "")
+	n.sign("2026-Q2", 1, "")
+	n.feed()
+	n.file("99", "2026-Q1", 80, 40, 21000, 9)
+	n.want("99", "2026-Q1", true, "6 3 13 - edition 1")
+
+	// The hub with the accepted key has only the second quarter's edition.
+	n.provinces[0].Key = "right"
+	n.forget("2026-Q1", 1)
+	clear(n.store.all)
+	n.feed()
+	n.want("99", "2026-Q1", true, "80 40 21000 9 complete paper")
+	n.wantIssued("2026-Q1", "")
+	n.provinces[0].Reason = Unavailable
+	n.want("99", "2026-Q2", true, "6 3 16 - edition 1")
+}
+
+func TestRestoredHubSendsEditionsThatTheNationNeverSaw(t *testing.T) {
+	n := newTestNation(t)
+	for number := 1; number <= 25; number++ {
+		n.sign("2026-Q1", number, "")
+	}
+	n.feed()
+	n.forget("2026-Q1", 9)
+	n.feed()
+	n.want("99", "2026-Q1", true, "6 3 13 - edition 25")
+}
+
+// The hub lists two communes of 135, and calls them complete.
+func TestHubWithPartOfTheListIsIncomplete(t *testing.T) {
+	n := newTestNation(t)
+	filePaper(t, n.Fixture, 99002, "2026-Q2", 70, 30, 21000, 9)
+	n.sign("2026-Q2", 1, "")
+	n.feed()
+	n.provinces[0].Communes = 135
+	for editions, want := range map[bool]string{false: "76+ 33+ 21016+ 9+", true: "76+ 33+ 21016+ 9+ edition 1"} {
+		sum := n.want("99", "2026-Q2", editions, want)
+		if got, want := sum.Cover.States.Banner().En, "0 of 1 provinces complete (2 of 135 communes)."; !strings.HasPrefix(got, want) {
+			t.Errorf("editions %v: got %q, want %q", editions, got, want)
+		}
+	}
+	b, err := ReadBoard(t.Context(), n.archive.Nation("", n.provinces), n.months("2026-Q2"), n.Now())
+	must(t, err)
+	if got := b.Cover.Reported(); got != 0 {
+		t.Errorf("got %d complete provinces on the board, want 0", got)
+	}
 }

@@ -1,8 +1,6 @@
 package submissions
 
 import (
-	"slices"
-
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
 	"tramxa/replication/docstore"
@@ -56,7 +54,7 @@ func (d *nationDocuments) readForms(m report.Months) error {
 }
 
 // kept returns a province's stored editions of m in the order of their arrival.
-func (d *nationDocuments) kept(province string, m report.Months) ([]keptEdition, error) {
+func (d *nationDocuments) kept(p Province, m report.Months) ([]keptEdition, error) {
 	all, ok := d.editions[m]
 	if !ok && d.store != nil {
 		err := d.store.ViewDocuments(func(v docstore.Reader) (err error) {
@@ -68,5 +66,5 @@ func (d *nationDocuments) kept(province string, m report.Months) ([]keptEdition,
 		}
 		d.editions[m] = all
 	}
-	return slices.DeleteFunc(slices.Clone(all), func(e keptEdition) bool { return e.Province != province }), nil
+	return sentBy(p, all), nil
 }

@@ -75,11 +75,11 @@ func (r *provinceReader) editionsOf(m report.Months) (all []keptEdition, sent []
 	if s != nil {
 		sent = slices.DeleteFunc(slices.Clone(s.Issued), func(e summary.SentEdition) bool { return e.Months() != m })
 	}
-	kept, err := r.docs.kept(r.Code, m)
+	kept, err := r.docs.kept(r.Province, m)
 	if err != nil {
 		return nil, nil, err
 	}
-	return appendNew(kept, r.Code, m, sent), sent, nil
+	return appendNew(kept, r.Province, m, sent), sent, nil
 }
 
 // storedTotal returns the sum that the hub has sent in the layout's form.

@@ -57,7 +57,14 @@ const keptEditions docstore.Collection[keptEdition] = "province-edition"
 type keptEdition struct {
 	summary.SentEdition
 	Province string `json:"province"`
+	Key      string `json:"key"`   // see Province
 	Order    int    `json:"order"` // of arrival, among those of the province and period
+}
+
+// sentBy returns the editions that p has sent under its present key. Those under another key may come from
+// a practice hub, or from the hub of another province.
+func sentBy(p Province, list []keptEdition) []keptEdition {
+	return slices.DeleteFunc(slices.Clone(list), func(e keptEdition) bool { return e.Province != p.Code || e.Key != p.Key })
 }
 
 // readKept returns the editions of m in the order of their arrival. The province may be "" for all.
@@ -70,23 +77,29 @@ func readKept(v docstore.Reader, province string, m report.Months) (list []keptE
 	return list, err
 }
 
-// appendNew appends the sent editions of m that kept lacks. kept must belong to the one province.
-func appendNew(kept []keptEdition, province string, m report.Months, sent []summary.SentEdition) []keptEdition {
+// appendNew appends the sent editions of m that follow the last one in kept, which must belong to p.
+// A restored hub may send earlier ones that the nation has never seen.
+func appendNew(kept []keptEdition, p Province, m report.Months, sent []summary.SentEdition) []keptEdition {
+	var unseen []summary.SentEdition
 	for _, e := range sent {
-		if e.Months() != m || slices.ContainsFunc(kept, func(k keptEdition) bool { return k.ID == e.ID }) {
-			continue
+		if slices.ContainsFunc(kept, func(k keptEdition) bool { return k.ID == e.ID }) {
+			unseen = nil
+		} else if e.Months() == m {
+			unseen = append(unseen, e)
 		}
+	}
+	for _, e := range unseen {
 		order := 1
 		if n := len(kept); n > 0 {
 			order = kept[n-1].Order + 1
 		}
-		kept = append(kept, keptEdition{e, province, order})
+		kept = append(kept, keptEdition{e, p.Code, p.Key, order})
 	}
 	return kept
 }
 
 // KeepEditions stores the editions of a province's verified summaries that the nation does not have yet.
-func KeepEditions(ctx context.Context, store docstore.Store, province string, sent []summary.SentEdition) error {
+func KeepEditions(ctx context.Context, store docstore.Store, p Province, sent []summary.SentEdition) error {
 	var periods []report.Months
 	for _, e := range sent {
 		if m := e.Months(); m.To.Valid() && m.TotalsForm() != "" && !slices.Contains(periods, m) {
@@ -96,10 +109,11 @@ func KeepEditions(ctx context.Context, store docstore.Store, province string, se
 	for _, m := range periods {
 		var edits []docstore.Edit
 		err := store.ViewDocuments(func(v docstore.Reader) error {
-			kept, err := readKept(v, province, m)
-			for i, e := range appendNew(kept, province, m, sent) {
+			kept, err := readKept(v, p.Code, m)
+			kept = sentBy(p, kept)
+			for i, e := range appendNew(kept, p, m, sent) {
 				if i >= len(kept) && i < maxKeptEditions && len(edits) < maxSentEditions {
-					edits = append(edits, keptEditions.Set(fmt.Sprintf("%s%s/%.32x", IssuedPrefix(m), province, e.ID), e))
+					edits = append(edits, keptEditions.Set(fmt.Sprintf("%s%s/%.32x", IssuedPrefix(m), p.Code, e.ID), e))
 				}
 			}
 			return err

@@ -347,8 +347,10 @@ func (r *districtReader) carried(c *aggregator, k source) (bool, error) {
 // A Province describes a province that reports to the nation.
 type Province struct {
 	Code, Name string
-	Communes   int       // how many it has, for use until it sends a summary
+	Communes   int       // how many it has by the built-in list
 	Contact    time.Time // when its hub last sent anything
+	// Key identifies the hub whose editions count: the public key that the nation has pinned.
+	Key string
 	// Version changes whenever one of its summaries does. If it is "", every View reads the index.
 	Version string
 	// Reason is shown on the board. If it is Unavailable, the Store is not read.
