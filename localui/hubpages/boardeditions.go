@@ -1,10 +1,65 @@
 package hubpages
 
 import (
+	"context"
+	"errors"
+
 	"tramxa/appliance/reporting/coverage"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
+	"tramxa/replication/province/editions"
 	"tramxa/replication/province/submissions"
 )
+
+// takeEditions makes a board of provinces or regions describe the sum that the nation would sign, so that the two
+// agree. It returns that sum's lines by code. The counts of a row's communes stay those of today.
+func takeEditions(ctx context.Context, s submissions.Source, b *submissions.Board) (map[string]submissions.Line, error) {
+	sum, err := submissions.Aggregate(ctx, editions.Unsigned(s), submissions.Query{Months: b.Months})
+	if errors.Is(err, report.ErrLayout) { // the period has no form, and so no editions
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	b.Cover = *sum.Cover
+	lines := make(map[string]submissions.Line)
+	for _, l := range sum.Lines {
+		lines[l.Code] = l
+	}
+	for i := range b.Rows {
+		row := &b.Rows[i]
+		l := lines[row.Code]
+		row.Coverage = sum.Cover.ByCommune[row.Code]
+		row.State = stateInSum(row.State, l)
+		if !l.Paper {
+			row.Paper = nil
+		} else if row.Paper == nil || l.Edition > 0 {
+			row.Paper = new(submissions.PaperFiling)
+		}
+		if row.Paper != nil {
+			row.Paper.Complete = l.Reported
+		}
+		if l.Edition > 0 {
+			row.Overdue = row.OverdueCommunes > 0
+			row.PaperDue = false
+			row.PaperUnused = row.PaperUnused || row.Communes.PaperProvinces > 0
+		}
+	}
+	return lines, nil
+}
+
+// stateInSum returns the state of the own report of a province or region whose communes are in state s.
+func stateInSum(s submissions.State, l submissions.Line) submissions.State {
+	switch {
+	case l.Edition > 0:
+		return submissions.Signed
+	case s == submissions.Open || l.Communes.PaperProvinces > 0:
+		return submissions.Open
+	case l.Provisional || l.Report == nil:
+		return submissions.Closed
+	}
+	return submissions.Signed // every province of the region has an edition
+}
 
 // An issuedLine is a province's signed report on the nation's board.
 type issuedLine struct {
@@ -52,23 +107,27 @@ func changeTexts(w localui.Localizer, rows []submissions.ChangedRow) (list []str
 	return list
 }
 
-// describeEditions adds to the line of a province or region what the provinces have signed.
-func (l *dueLine) describeEditions(w localui.Localizer, b *submissions.Board, row submissions.Row) {
+// describeEditions adds to the line of a province or region what the provinces have signed. inSum is the row's
+// result of takeEditions. A province's signing replaces the tag of its communes.
+func (l *dueLine) describeEditions(w localui.Localizer, b *submissions.Board, row submissions.Row, inSum submissions.Line) {
 	ofRegion := b.Cover.States.Level == coverage.Regions
-	signed := false
 	for _, r := range row.Issued {
 		line := issuedLine{ProvinceReport: r}
 		if ofRegion {
 			line.Prefix = r.Name + ": "
 		}
-		if r.Months == b.Months {
-			signed = true
-		} else {
+		if r.Months != b.Months {
 			line.Prefix += w.PeriodName(r.Months) + ": "
 		}
 		l.Issued = append(l.Issued, line)
 		l.Reissues = append(l.Reissues, line.notes(w)...)
 	}
-	c := row.Communes
-	l.Unsigned = !signed && !ofRegion && c.PaperProvinces == 0 && c.WithFigures() > 0
+	switch {
+	case inSum.Edition > 0:
+		l.Tag = localui.CheckResult{}
+		l.Partial = false // the edition's tag says so
+	case inSum.Provisional && !ofRegion && inSum.Communes.PaperProvinces == 0:
+		l.Tag = monthTag(w, submissions.Closed, row.Overdue, false)
+		l.Tag.Text = w.Text("due.province_unsigned")
+	}
 }

@@ -68,7 +68,6 @@ type dueLine struct {
 	Owed        []owedGroup  // for other periods
 	Issued      []issuedLine // of a province or region
 	Reissues    []boardNote  // and other changes since the signing
-	Unsigned    bool         // the province sends figures, but has not signed them
 	Ago         string
 	Call        submissions.Contact
 	Tel         template.URL
@@ -185,6 +184,12 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 	if b.Board, err = submissions.ReadBoard(r.Context(), scope.Source, m, h.o.Now()); err != nil {
 		return err
 	}
+	var inSum map[string]submissions.Line
+	if scope.Level.OfProvinces() {
+		if inSum, err = takeEditions(r.Context(), scope.Source, b.Board); err != nil {
+			return err
+		}
+	}
 	if b.Signing, err = h.signingState(r, v.Localizer, m); err != nil {
 		return err
 	}
@@ -208,7 +213,6 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 		var lines []dueLine
 		if scope.Level.OfProvinces() {
 			lines = []dueLine{h.provinceLine(v, b.Period, row)}
-			lines[0].describeEditions(v.Localizer, b.Board, row)
 			lines[0].Href = scope.partHref("/", url.Values{"ky": {b.Period}}, "xa", row.Code)
 		} else {
 			lines = h.dueLines(v, b.Board, row)
@@ -220,8 +224,9 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 		if usesPaper(row) {
 			lines[0].describePaper(v.Localizer, row)
 		}
-		if scope.Level.OfProvinces() { // its communes' paper reports are at the hub
-			lines[0].OnPaper = row.Communes.PaperProvinces > 0 || row.PaperUnused
+		if scope.Level.OfProvinces() {
+			lines[0].OnPaper = row.Communes.PaperProvinces > 0 || row.PaperUnused // its communes' paper reports are at the hub
+			lines[0].describeEditions(v.Localizer, b.Board, row, inSum[row.Code])
 		}
 		lines[0].Owed = groupOwed(v, otherPeriods(b.Board, row.Outstanding), false)
 		unfiltered := b.Filter == "" && b.Query == ""
@@ -363,7 +368,7 @@ func (h *hubPages) provinceLine(v *localui.Visit, period string, row submissions
 	if row.PaperUnused {
 		l.Notes = []string{v.Text("due.paper_unused")}
 	}
-	if c.PaperProvinces > 0 && c.Joined() == 0 {
+	if c.WithFigures() == 0 || c.PaperProvinces > 0 && c.Joined() == 0 { // no hub sends figures today
 		return l
 	}
 	l.Partial = row.Coverage == coverage.Partial

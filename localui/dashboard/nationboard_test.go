@@ -1,0 +1,86 @@
+//go:build e2e
+
+package dashboard_test
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/coverage"
+	"tramxa/appliance/reporting/report"
+	"tramxa/replication/docstore"
+	"tramxa/replication/province/editions"
+	"tramxa/replication/province/paper"
+	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/staff"
+	"tramxa/replication/province/submissions"
+)
+
+// The nation has one province. Of its two communes, one has a book and one reports on paper.
+func TestNationsBoardAgreesWithItsSum(t *testing.T) {
+	march := population.MonthPeriod(2026, 3)
+	m := report.Months{From: march, To: march}
+	w := provincetest.Empty(t, 2, march)
+	book := w.Join(99001, march.First(), 10)
+	book.Record(march, 2, 1)
+	book.Close(march)
+	w.SetDay(march.Next().First())
+
+	documents := must(docstore.OpenFile(filepath.Join(t.TempDir(), "documents")))
+	t.Cleanup(func() { must(0, documents.Close()) })
+	file := func(store docstore.Store, sender string) {
+		must(0, docstore.Write(t.Context(), store, paper.Report{Commune: sender, From: march, To: march, Totals: map[string]int{"births": 30}}.Edit()))
+	}
+	sign := func() {
+		office := editions.Office{Store: w.Hub, Source: submissions.FromHub(w.Hub), Now: w.Now}
+		must(office.Sign(t.Context(), staff.AtConsole, editions.Request{Months: m, Maker: "Lan", Head: "Nam", Reason: "đính chính", Incomplete: true}))
+	}
+	// check opens the pages of a nation that has the hub's present summaries. A text after "!" must be absent from the board.
+	check := func(p submissions.Province, complete string, board ...string) fixture {
+		t.Helper()
+		p.Code, p.Name, p.Contact = "52", "Gia Lai", w.Now()
+		sent := summariesOf(t, w, p.Code)
+		for _, s := range sent {
+			must(0, submissions.KeepEditions(t.Context(), documents, p, must(s.DecodeBody()).Issued))
+		}
+		provinces := []submissions.Province{p}
+		archive := submissions.NewArchive(summaries{p.Code: sent}, w.Now)
+		archive.Documents = documents
+		o := newTier(t, w, coverage.Nation, "Cục Dân số", func() []submissions.Scope {
+			return archive.Scopes(provinces, []submissions.Region{{Code: "tn", Name: "Tây Nguyên", Provinces: provinces}})
+		})
+		headline := complete + " tỉnh, thành phố đủ số liệu"
+		o.get(t, "/tong-hop?ban=ky&ky=2026-03", headline)
+		o.get(t, "/tong-hop/ky?ky=2026-03", headline)
+		o.get(t, "/?don-vi=vung&ky=2026-03", complete+" vùng đủ số liệu")
+		page := o.get(t, "/?ky=2026-03", headline)
+		for _, want := range board {
+			if text, absent := strings.CutPrefix(want, "!"); strings.Contains(page, text) == absent {
+				t.Errorf("got %q on the board: %v, want %v", text, absent, !absent)
+			}
+		}
+		return o
+	}
+	whole := submissions.Province{Communes: 2}
+	check(whole, "0/1", "● Tỉnh chưa ký", "!● Chốt, chưa ký")
+
+	// The edition lacks a commune that has reported since.
+	before := w.Backup()
+	file(w.Hub, "99002")
+	o := check(whole, "1/1", "● Tỉnh chưa ký")
+	o.get(t, "/tong-hop/ky?ky=2026-03", "Còn 1 tỉnh chưa ký", "Tỉnh chưa ký, số liệu tạm tính: Gia Lai.")
+	w.Restore(before)
+	sign()
+	file(w.Hub, "99002")
+	check(whole, "0/1", "Tỉnh đã ký lần 1", "chưa đủ số liệu", "!Chốt, chưa ký", "!Tỉnh chưa ký")
+
+	sign()
+	check(whole, "1/1", "Tỉnh đã ký lần 2", "!chưa đủ số liệu", "!Chốt, chưa ký")
+	check(submissions.Province{Communes: 2, Reason: submissions.Unavailable}, "1/1", "Tỉnh đã ký lần 2", "!không nằm trong tổng", "!Chưa tham gia")
+	check(submissions.Province{Communes: 135}, "0/1", "chưa đủ số liệu", "133 xã, phường chưa có số liệu")
+
+	file(documents, "52")
+	check(submissions.Province{Communes: 135}, "0/1", "không dùng báo cáo giấy", "!✓ Báo cáo giấy")
+}
