@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -16,6 +17,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/summary"
 	"tramxa/replication/docstore"
+	"tramxa/replication/fsm"
 	"tramxa/replication/postgres"
 	"tramxa/replication/province/communelist"
 	"tramxa/replication/province/paper"
@@ -196,7 +198,7 @@ var reasons = map[State]submissions.Reason{
 }
 
 func (f *Figures) sourceOf(p ProvinceStatus) submissions.Province {
-	source := submissions.Province{Code: p.Code, Name: p.Name, Communes: len(communelist.Of(p.Code)), Contact: p.FedAt, Version: string(p.State), Reason: reasons[p.State]}
+	source := submissions.Province{Code: p.Code, Name: p.Name, Communes: builtInCommunes(p), Contact: p.FedAt, Version: string(p.State), Reason: reasons[p.State]}
 	if p.State != Misplaced {
 		source.Key = p.Key
 	}
@@ -206,6 +208,17 @@ func (f *Figures) sourceOf(p ProvinceStatus) submissions.Province {
 		source.Version = fmt.Sprint(p.Key, p.Version, " ", f.skipped[p.Code])
 	}
 	return source
+}
+
+// builtInCommunes returns how many communes a province has by the built-in list. It returns 0 if the province's hub
+// lists only other codes, as that of the demo does, because the two lists cannot be compared then.
+func builtInCommunes(p ProvinceStatus) int {
+	builtIn, listed := communelist.Of(p.Code), strings.Fields(p.units)
+	isListed := func(u fsm.UnitRow) bool { return slices.Contains(listed, u.Code) }
+	if p.State.Shown() && len(listed) > 0 && !slices.ContainsFunc(builtIn, isListed) {
+		return 0
+	}
+	return len(builtIn)
 }
 
 // summaryTables implements submissions.Store.

@@ -79,6 +79,13 @@ func keepEdition(t *testing.T, store *nation.Store, p submissions.Province) {
 // wantEdition checks which edition of the first province the nation adds for march.
 func wantEdition(t *testing.T, store *nation.Store, want int) {
 	t.Helper()
+	if got := firstLine(t, store).Edition; got != want {
+		t.Errorf("got edition %d, want %d", got, want)
+	}
+}
+
+// firstLine returns the first province's share of the sum of editions for march.
+func firstLine(t *testing.T, store *nation.Store) submissions.Line {
 	figures := nation.NewFigures(store, time.Now)
 	_, err := figures.Refresh(t.Context())
 	must(t, err)
@@ -86,8 +93,21 @@ func wantEdition(t *testing.T, store *nation.Store, want int) {
 	must(t, err)
 	sum, err := submissions.Aggregate(t.Context(), scopes[0].Source, submissions.Query{Months: march, Editions: true})
 	must(t, err)
-	if got := sum.Lines[0].Edition; got != want {
-		t.Errorf("got edition %d, want %d", got, want)
+	return sum.Lines[0]
+}
+
+func TestCommunesThatAHubDoesNotList(t *testing.T) {
+	t.Parallel()
+	c := newCountry(t)
+	store := c.init(nation.InitOptions{Provinces: []string{"52"}})
+	ask(t, c.urls["52"], `SET search_path = tramxa_52; INSERT INTO source VALUES (52, 1, 'hub', now());
+		INSERT INTO publisher VALUES (52, repeat('aa', 32), gen_random_uuid(), now()); INSERT INTO unit (province, code) VALUES (52, '99001')`)
+	if got := firstLine(t, store).Communes.Total(); got != 1 {
+		t.Errorf("a hub with a synthetic commune: got %d communes, want 1", got)
+	}
+	ask(t, c.urls["52"], "UPDATE tramxa_52.unit SET code = '23764'")
+	if got := firstLine(t, store).Communes.Total(); got != 135 {
+		t.Errorf("a hub with a commune of Gia Lai: got %d communes, want 135", got)
 	}
 }
 

@@ -347,7 +347,7 @@ func (r *districtReader) carried(c *aggregator, k source) (bool, error) {
 // A Province describes a province that reports to the nation.
 type Province struct {
 	Code, Name string
-	Communes   int       // how many it has by the built-in list
+	Communes   int       // how many it has by the built-in list; 0 if that is unknown
 	Contact    time.Time // when its hub last sent anything
 	// Key identifies the hub whose editions count: the public key that the nation has pinned.
 	Key string
