@@ -82,5 +82,8 @@ func TestNationsBoardAgreesWithItsSum(t *testing.T) {
 	check(submissions.Province{Communes: 135}, "0/1", "chưa đủ số liệu", "133 xã, phường chưa có số liệu")
 
 	file(documents, "52")
-	check(submissions.Province{Communes: 135}, "0/1", "không dùng báo cáo giấy", "!✓ Báo cáo giấy")
+	o = check(submissions.Province{Communes: 135}, "0/1", "không dùng báo cáo giấy", "!✓ Báo cáo giấy")
+	for _, period := range []string{"2020-01", "2025-12", "2026-04", "2026-Q1", "2026-Q2", "2026"} {
+		o.get(t, "/?ky="+period, "0/1 tỉnh, thành phố đủ số liệu")
+	}
 }
