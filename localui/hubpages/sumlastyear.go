@@ -26,6 +26,9 @@ func (h *hubPages) addYearBefore(r *http.Request, b *sumBody, q submissions.Quer
 	var old *report.Report
 	complete := false
 	err = source.View(r.Context(), func(v submissions.View) error {
+		if ok, err := submissions.MayHaveFigures(v, before.Months); !ok || err != nil {
+			return err
+		}
 		sum, err := submissions.Totals(r.Context(), v, before)
 		if err == nil && sum.Cover.States.WithFigures() > 0 {
 			old, complete = sum.Report, !sum.Cover.Lacks("")
@@ -36,7 +39,7 @@ func (h *hubPages) addYearBefore(r *http.Request, b *sumBody, q submissions.Quer
 		return err
 	}
 	if !complete && len(q.Communes) == 0 {
-		own, err := submissions.OwnTotal(r.Context(), source, before.Months)
+		own, err := submissions.ReadOwnTotal(r.Context(), source, before.Months)
 		if err != nil {
 			return err
 		}

@@ -37,7 +37,7 @@ func (p *period) readOwnTotal(ctx context.Context) error {
 	if len(p.query.Communes) > 0 || len(p.now) == len(p.sum.Lines) {
 		return nil
 	}
-	own, err := submissions.OwnTotal(ctx, p.source, reports.YearBefore(p.query.Months))
+	own, err := submissions.ReadOwnTotal(ctx, p.source, reports.YearBefore(p.query.Months))
 	p.hasOwnTotal = own != nil
 	if cover := p.sum.Cover; own == nil || cover.Lacks("") || !cover.States.IsWhole(p.region.Name) {
 		return err

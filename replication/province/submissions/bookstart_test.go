@@ -171,3 +171,21 @@ func TestBookStartFollowsItsStations(t *testing.T) {
 		return err
 	}))
 }
+
+func TestMayHaveFigures(t *testing.T) {
+	w := newPilot(t)
+	want := func(month population.Period, want bool) {
+		t.Helper()
+		must(t, FromHub(w.Hub).View(t.Context(), func(v View) error {
+			got, err := MayHaveFigures(v, one(month))
+			if got != want {
+				t.Errorf("%s: got %v, want %v", month, got, want)
+			}
+			return err
+		}))
+	}
+	want(in2026(1), true)
+	want(in2026(1).Prev(), false)
+	filePaper(t, w.Fixture, 99001, "2025-12", 20)
+	want(in2026(1).Prev(), true)
+}

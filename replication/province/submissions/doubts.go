@@ -67,9 +67,8 @@ func LatestDoubts(all []Doubt) (list []Doubt) {
 // Doubts returns the doubts about each of the months m, earliest first. unsaved has the populations of reports
 // that are about to be saved.
 func Doubts(v View, m report.Months, unsaved ...paper.Population) (list []Doubt, _ error) {
-	c, _ := v.(communeView)
-	base, ok := c.bookReader.(*hubReader)
-	if !ok {
+	base := hubReaderOf(v)
+	if base == nil {
 		return nil, nil
 	}
 	r := &hubReader{h: base.h, v: base.v, allBooks: base.allBooks, doubts: doubtFinder{unsaved: unsaved}}

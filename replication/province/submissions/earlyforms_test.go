@@ -92,7 +92,7 @@ func TestOwnTotalOfLastYear(t *testing.T) {
 		t.Helper()
 		m, err := report.ParseMonths(period)
 		must(t, err)
-		own, err := OwnTotal(t.Context(), s, m)
+		own, err := ReadOwnTotal(t.Context(), s, m)
 		must(t, err)
 		got := "none"
 		if own != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -39,12 +40,31 @@ func HubOf(v View) (*hub.Hub, *fsm.View) {
 	if s, ok := v.(sumsView); ok {
 		return HubOf(s.View)
 	}
-	if c, ok := v.(communeView); ok {
-		if r, ok := c.bookReader.(*hubReader); ok {
-			return r.h, r.v
-		}
+	if r := hubReaderOf(v); r != nil {
+		return r.h, r.v
 	}
 	return nil, nil
+}
+
+// MayHaveFigures reports false if v reads a hub that has neither a book nor a commune's form for the months m.
+// A sum would find that out only after counting every register.
+func MayHaveFigures(v View, m report.Months) (bool, error) {
+	r := hubReaderOf(v)
+	if r == nil {
+		return true, nil
+	}
+	stations, err1 := r.stations(r.today())
+	forms, err2 := r.forms(m)
+	hasBook := slices.ContainsFunc(stations, func(s summary.Station) bool { return s.Begun(m.To) })
+	hasForm := slices.ContainsFunc(forms, func(f paper.Report) bool { return f.Commune != paper.Own })
+	return hasBook || hasForm, cmp.Or(err1, err2)
+}
+
+// hubReaderOf returns the reader of v, or nil unless v gives the live figures of a hub.
+func hubReaderOf(v View) *hubReader {
+	c, _ := v.(communeView)
+	r, _ := c.bookReader.(*hubReader)
+	return r
 }
 
 // hubReader is the bookReader of a hub. It counts a register on demand and caches the result.

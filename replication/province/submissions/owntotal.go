@@ -14,14 +14,24 @@ import (
 
 // OwnTotal returns the total of the months m that the office has entered for its whole territory, or nil.
 // It serves only comparisons: the office's sums never include it.
-func OwnTotal(ctx context.Context, s Source, m report.Months) (own *report.Report, err error) {
+func OwnTotal(v View, m report.Months) (*report.Report, error) {
+	forms, err1 := v.ownForms(m)
+	if len(forms) == 0 {
+		return nil, err1
+	}
+	adopted, err2 := v.layouts()
+	layout, noForm := PaperLayout(adopted, m)
+	if err := cmp.Or(err1, err2); err != nil || noForm != nil { // a period without a form has no total
+		return nil, err
+	}
+	return addOwnForms(layout, m, forms), nil
+}
+
+// ReadOwnTotal is like [OwnTotal] for a caller that has a Source.
+func ReadOwnTotal(ctx context.Context, s Source, m report.Months) (own *report.Report, err error) {
 	err = s.View(ctx, func(v View) error {
-		forms, err1 := v.ownForms(m)
-		adopted, err2 := v.layouts()
-		if layout, err := PaperLayout(adopted, m); err == nil { // a period without a form has no total
-			own = addOwnForms(layout, m, forms)
-		}
-		return cmp.Or(err1, err2)
+		own, err = OwnTotal(v, m)
+		return err
 	})
 	return own, err
 }
