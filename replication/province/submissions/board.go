@@ -221,6 +221,8 @@ type boardReader struct {
 	v     communeView
 	now   time.Time
 	ended []endedPeriod
+
+	postponed map[string]bool // the communes that have a postponed book
 }
 
 // board returns the state of each commune's report for the months m, whether it is signed at a station or filed on paper.
@@ -234,9 +236,11 @@ func (v communeView) board(ctx context.Context, m report.Months, now time.Time) 
 	states, err3 := v.statesOf(land, books)
 	r.Deadline, err1 = v.deadline(m.To)
 	r.ended, err2 = v.endedPeriods(r.Today)
-	if err := cmp.Or(err1, err2, err3); err != nil {
+	stations, err4 := v.stations(v.today())
+	if err := cmp.Or(err1, err2, err3, err4); err != nil {
 		return nil, err
 	}
+	r.postponed = postponedCommunes(land, stations)
 	notePaper(states, paper)
 	r.Cover = coverOf(v.level(), land, states, nil)
 	r.OldBorders = land.Stamp != current.Stamp
@@ -292,7 +296,7 @@ func (r boardReader) row(c borders.Commune, books []source) (Row, error) {
 	if len(books) == 0 {
 		row.State = Open
 		row.Late = r.Overdue()
-		row.Postponed = len(c.Stations) > 0 && r.v.level() == coverage.Province
+		row.Postponed = r.postponed[c.Code]
 		if !row.Postponed {
 			row.Reasons = []Reason{NoStation}
 		}

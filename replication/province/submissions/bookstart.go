@@ -6,9 +6,11 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/reporting/summary"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/borders"
 	"tramxa/replication/province/paper"
 )
 
@@ -66,6 +68,17 @@ func (r *hubReader) countedBooks() ([]CountedBook, error) {
 		list[i].Book = b
 	}
 	return list, err
+}
+
+// postponedCommunes returns the codes of the communes in land that have a postponed book.
+func postponedCommunes(land *borders.Map, stations []summary.Station) map[string]bool {
+	codes := make(map[string]bool)
+	for i := range stations {
+		for _, code := range land.Of(stations[i].Station).Communes {
+			codes[code] = codes[code] || stations[i].Postponed
+		}
+	}
+	return codes
 }
 
 // withoutFirstMonths returns a copy of the report of a postponed book whose events are marked as incomplete.

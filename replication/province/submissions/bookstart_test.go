@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"tramxa/appliance/fieldwork/round"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/indicator"
@@ -172,6 +173,23 @@ func TestBookStartFollowsItsStations(t *testing.T) {
 	}))
 }
 
+// The station of a merged commune replaces that of its other part, so it counts only from April without any decision.
+func TestSuccessorIsNotPostponed(t *testing.T) {
+	w := provincetest.Empty(t, 2, in2026(1))
+	old := w.Join(99001, in2026(1).First(), 10)
+	successor := w.Join(99002, in2026(4).First(), 20)
+	succession := []hub.Succession{{Old: old.Station, New: successor.Station, From: in2026(4)}}
+	must(t, docstore.Write(t.Context(), w.Hub, hub.Successions.Set(hub.SuccessionsKey, succession)))
+	_, err := borders.Apply(t.Context(), w.Hub, staff.AtConsole, borders.Request{Kind: borders.Merge, Day: "2026-04-01", From: []string{"99001"}, To: "99002"})
+	must(t, err)
+	board, err := ReadBoard(t.Context(), FromHub(w.Hub), one(in2026(2)), w.Now())
+	must(t, err)
+	r := board.Rows[1]
+	if got, want := fmt.Sprint(r.Code, r.Postponed, r.PaperDue, r.Reasons), fmt.Sprint("99002", false, false, []Reason{NoStation}); got != want {
+		t.Errorf("got the row %s, want %s", got, want)
+	}
+}
+
 func TestMayHaveFigures(t *testing.T) {
 	w := newPilot(t)
 	want := func(month population.Period, want bool) {
@@ -188,4 +206,30 @@ func TestMayHaveFigures(t *testing.T) {
 	want(in2026(1).Prev(), false)
 	filePaper(t, w.Fixture, 99001, "2025-12", 20)
 	want(in2026(1).Prev(), true)
+}
+
+// A round does not depend on the month from which the books count.
+func TestRoundKeepsPostponedBooks(t *testing.T) {
+	w := provincetest.Empty(t, 1, in2026(1))
+	old := w.Join(99001, in2026(1).First(), 10)
+	d := round.Template(round.HealthCheck, 2026)
+	d.ID, d.Province, d.Sample = "tinh-thu", true, 5
+	definition, err := d.Encode()
+	must(t, err)
+	w.Write(old.Station, population.RoundChanged{Round: d.ID, Step: population.RoundOpened, Date: w.Today, Definition: definition, Frame: 10})
+	successor := w.Join(99001, in2026(3).First(), 10)
+	succession := []hub.Succession{{Old: old.Station, New: successor.Station, From: in2026(3)}}
+	must(t, docstore.Write(t.Context(), w.Hub, hub.Successions.Set(hub.SuccessionsKey, succession)))
+	state := func() RoundState {
+		r, err := PeekRound(t.Context(), FromHub(w.Hub), staff.AtConsole, d.ID)
+		must(t, err)
+		return r.Parts[0].State
+	}
+	if got := state(); got != RoundStopped {
+		t.Fatalf("without a decision: got %s, want %s", got, RoundStopped)
+	}
+	must(t, docstore.Write(t.Context(), w.Hub, paper.BookStarts.Set("99001", paper.BookStart{From: paper.NotYet})))
+	if got := state(); got != RoundStopped {
+		t.Errorf("with postponed books: got %s, want %s", got, RoundStopped)
+	}
 }

@@ -37,7 +37,9 @@ func (r *hubReader) rounds(ctx context.Context, count func(*Round) bool) ([]*Rou
 		}
 		list = append(list, &Round{Key: d.Key(), Definition: d, Ended: o.Value.Ended})
 	}
-	return communeRounds(ctx, r, r.h.Now(), list, count)
+	// A postponed book takes part in rounds, and its later month must not pass for a succession.
+	all := &hubReader{h: r.h, v: r.v, background: r.background, noWait: r.noWait, allBooks: true}
+	return communeRounds(ctx, all, r.h.Now(), list, count)
 }
 
 func (r *hubReader) roundsOf(k *summary.Station) (all round.Reports, err error) {
