@@ -11,7 +11,11 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
+	"tramxa/replication/docstore"
+	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
+	"tramxa/replication/province/paper"
+	"tramxa/replication/province/provincetest"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 )
@@ -23,6 +27,24 @@ FROM tramxa.stay s JOIN tramxa.station b USING (province, station) JOIN tramxa.h
 WHERE daterange(s.came_month, s.went_month) @> $1::date AND daterange(b.counts_from, b.counts_to, '[]') @> $1::date
   AND c.months @> $1::date AND c.borders @> $2::date
 GROUP BY 1`
+
+// The first station is replaced in March, and the commune's book counts only from May.
+func TestPostponedBookInTheDatabase(t *testing.T) {
+	db := newTestDB(t)
+	january := population.MonthPeriod(2026, 1)
+	march, may := january+2, january+4
+	w := provincetest.Empty(t, 1, january)
+	old, successor := w.Join(99001, january.First(), 10), w.Join(99001, march.First(), 12)
+	succession := []hub.Succession{{Old: old.Station, New: successor.Station, From: march}}
+	must(t, docstore.Write(t.Context(), w.Hub, hub.Successions.Set(hub.SuccessionsKey, succession), paper.BookStarts.Set("99001", paper.BookStart{From: may})))
+	db.pass(feedOf(w), fed, false)
+	for month, want := range map[population.Period]string{january: "0", march: "0", may: "12"} {
+		got := db.ask("SELECT coalesce(sum(persons), 0) FROM ("+populationSQL+") p", month.First().String(), month.Last().String())
+		if got != want {
+			t.Errorf("%s: got %s persons, want %s", month, got, want)
+		}
+	}
+}
 
 func TestBorderChangesReachTheDatabase(t *testing.T) {
 	db := newTestDB(t)

@@ -67,8 +67,11 @@ func readStationList(h *hub.Hub, v *fsm.View, province int, today population.Dat
 		}
 		first = min(first, cmp.Or(span.First(), now))
 		r.numbers = append(r.numbers, b.Station)
-		r.sheets[stations].add(0, int64(b.Station), b.Unit, b.Name, b.From, b.To, span.Opened, span.Last, span.Closed, span.Gaps)
 		r.addPlacements(b.Station, eras)
+		if b.Postponed && b.To != 0 && b.To < b.From {
+			continue // it was replaced before it counted, and daterange refuses such bounds
+		}
+		r.sheets[stations].add(0, int64(b.Station), b.Unit, b.Name, b.From, b.To, span.Opened, span.Last, span.Closed, span.Gaps)
 	}
 	for _, c := range changes {
 		for _, from := range c.From {
