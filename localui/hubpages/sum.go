@@ -197,7 +197,11 @@ func (h *hubPages) addDoubts(r *http.Request, v *localui.Visit, b *sumBody, q su
 	}
 	doubts, err := submissions.OpenDoubts(r.Context(), b.scope.Source, q.Months)
 	doubts = slices.DeleteFunc(doubts, func(d submissions.Doubt) bool {
-		return len(q.Communes) > 0 && !slices.Contains(q.Communes, d.Commune.Code)
+		// After a merger or split, the question names another commune than the line.
+		concerns := func(l submissions.Line) bool {
+			return l.Code == d.Commune.Code || slices.ContainsFunc(l.Stations, d.Concerns)
+		}
+		return len(q.Communes) > 0 && !slices.ContainsFunc(b.Sum.Lines, concerns)
 	})
 	b.Doubts = paperpages.DoubtViews(v.Localizer, doubts, q.Months, h.may(v, staff.EnterReports))
 	return err

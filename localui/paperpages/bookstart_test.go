@@ -7,8 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/replication/province/borders"
 	"tramxa/replication/province/paperentry"
 	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/staff"
 )
 
 func TestBookOrPaper(t *testing.T) {
@@ -65,5 +67,27 @@ func TestBookOrPaper(t *testing.T) {
 	}
 	if got := c.audited(); !slices.Equal(got, want) {
 		t.Errorf("got the audit log %q, want %q", got, want)
+	}
+}
+
+func TestQuestionAboutFormerCommune(t *testing.T) {
+	w := provincetest.Empty(t, 2, january)
+	for _, book := range []*provincetest.Book{w.Join(99001, january.First(), 60), w.Join(99002, january.First(), 60)} {
+		for p := january; p < january+6; p++ {
+			book.Close(p)
+		}
+	}
+	c := newClerk(t, w)
+	c.post(formPath, "xa=99002&ky=2026-Q1&so.2=21000&so.4=70", 200, "Đã lưu")
+	merger := borders.Request{Kind: borders.Merge, Day: "2026-05-01", From: []string{"99002"}, To: "99001"}
+	if _, err := borders.Apply(t.Context(), w.Hub, staff.AtConsole, merger); err != nil {
+		t.Fatal(err)
+	}
+	const page, question = "/tong-hop?ky=2026-Q2&xa=99001", "Xã Thử 2: sổ có 60 người"
+	c.get(page, question)
+	c.post("/bao-cao-giay/tinh-so", "xa=99002&ky=2026-Q2&tinh=always", 200)
+	c.get(page)
+	if strings.Contains(c.page, question) {
+		t.Error("got the question after its answer, want none")
 	}
 }
