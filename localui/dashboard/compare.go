@@ -16,6 +16,9 @@ type comparison struct {
 
 // compare compares indicator i of place p in the selected months with the months other.
 func (v *view) compare(i indicator.Indicator, p indicator.Place, other report.Months) comparison {
+	if c, ok := v.compareOwnTotal(i, p, other); ok {
+		return c
+	}
 	if c, ok := v.compareOfficial(i, p, other); ok {
 		return c
 	}

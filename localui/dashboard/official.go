@@ -269,6 +269,9 @@ func (v *view) basisNotes() []string {
 	if rate := v.rate(named("birth_rate"), v.place, v.months); rate.ExceedsBooks && rate.Known {
 		notes = append(notes, v.Text("atlas.rate_basis", "n", rate.Parts))
 	}
+	if v.ownTotal(v.place) != nil {
+		notes = append(notes, v.Text("atlas.own_total"))
+	}
 	if share := v.booksShare(); share != "" {
 		notes = append(notes, share)
 	}

@@ -61,6 +61,8 @@ type Data struct {
 	// Reports, if set, returns the official reports of a period with a TotalsForm by the code of the subdivision,
 	// and that of the whole region under "". Their totals replace the counts of the books.
 	Reports func(m report.Months) (map[string]*report.Report, error)
+	// OwnTotal, if set, returns the total that the office has entered for the whole region in a past period, or nil.
+	OwnTotal func(m report.Months) (*report.Report, error)
 	// Plan, if set, returns the whole region's targets for a year.
 	Plan func(year int) ([]Target, error)
 	// PartMissing, if set, returns the communes that have absorbed one without a book in m.

@@ -51,6 +51,8 @@ type Snapshot struct {
 	// Reports returns the official reports of a period with a TotalsForm by the code of the part, and that of
 	// the whole under "". They are shared and must not be modified.
 	Reports func(m report.Months) (map[string]*report.Report, error)
+	// OwnTotal returns the total that the office has entered for a past period, or nil; see submissions.OwnTotal.
+	OwnTotal func(m report.Months) (*report.Report, error)
 	// PartMissing returns the communes that have absorbed one without a register in m.
 	PartMissing func(m report.Months) (codes []string, err error)
 	// Registers returns the books of one commune, or of all if code is "".
@@ -102,6 +104,7 @@ func Read(ctx context.Context, s submissions.Source, today, day population.Date,
 		land.Reports = func(m report.Months) (map[string]*report.Report, error) {
 			return officialReports(ctx, v, m, communes.Day, changes)
 		}
+		land.OwnTotal = func(m report.Months) (*report.Report, error) { return submissions.OwnTotal(v, m) }
 		return fn(land)
 	})
 }
