@@ -81,8 +81,11 @@ func postponedCommunes(land *borders.Map, stations []summary.Station) map[string
 	return codes
 }
 
+// lacksFirstMonths reports whether k is postponed until after the first requested month. Unlike a successor, it has
+// no other book that supplies the months before.
+func (k source) lacksFirstMonths() bool { return k.follows && k.station.Postponed }
+
 // withoutFirstMonths returns a copy of the report of a postponed book whose events are marked as incomplete.
-// Unlike a successor, it has no other book that supplies the first months.
 func (c *aggregator) withoutFirstMonths(r *report.Report) *report.Report {
 	marked, stocks := *r, c.layout.Stocks()
 	marked.Rows = slices.Clone(r.Rows)

@@ -233,3 +233,26 @@ func TestRoundKeepsPostponedBooks(t *testing.T) {
 		t.Errorf("with postponed books: got %s, want %s", got, RoundStopped)
 	}
 }
+
+// Each of two communes has 2 births and 2 deaths a month. They merge in June, and the book of one counts from May.
+func TestMergedCommuneLacksMonthsOfPostponedBook(t *testing.T) {
+	w := newPilot(t)
+	other := w.Join(99002, in2026(1).First(), 50)
+	for p := in2026(1); p <= in2026(6); p++ {
+		other.Record(p, 2, 2)
+		other.Close(p)
+	}
+	_, err := borders.Apply(t.Context(), w.Hub, staff.AtConsole, borders.Request{Kind: borders.Merge, Day: "2026-06-01", From: []string{"99002"}, To: "99001"})
+	must(t, err)
+	w.want("2026-Q2", "12 12 150 -", true)
+
+	must(t, docstore.Write(t.Context(), w.Hub, paper.BookStarts.Set("99002", paper.BookStart{From: in2026(5)})))
+	w.want("2026-Q2", "10+ 10+ 150 -", false)
+	w.want("2026-06", "4 - - -", true)
+
+	filePaper(t, w.Fixture, 99002, "2026-04", 20)
+	w.want("2026-Q2", "30 10+ 150 -", true)
+
+	must(t, docstore.Write(t.Context(), w.Hub, paper.BookStarts.Set("99002", paper.BookStart{From: paper.NotYet})))
+	w.want("2026-Q2", "26+ 6+ 100+ -", false)
+}

@@ -97,6 +97,9 @@ func joinsAfter(s *summary.Station, p population.Period) bool {
 // opened reports whether a commune's registers hold all of it from the first requested month. If one
 // covers that month, others may start when their station joined.
 func opened(books []source) bool {
+	if slices.ContainsFunc(books, source.lacksFirstMonths) {
+		return false
+	}
 	return slices.ContainsFunc(books, func(k source) bool { return !k.follows && k.Begun(k.months.From) }) &&
 		!slices.ContainsFunc(books, func(k source) bool { return k.partMissing || !k.Begun(max(k.months.From, k.joined)) })
 }

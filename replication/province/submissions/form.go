@@ -328,7 +328,7 @@ func (c *aggregator) parts(code string) (list []*report.Report, missing int, _ e
 			r, missing = report.Missing(c.layout, c.months), missing+1
 			r.Station, r.Unit = k.Station, code
 		}
-		if k.follows && k.station.Postponed {
+		if k.lacksFirstMonths() {
 			r = c.withoutFirstMonths(r)
 		}
 		list = append(list, r)
