@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui/printout/document/documenttest"
@@ -27,10 +28,16 @@ func smallBook(t *testing.T) *provincetest.Fixture {
 	return w
 }
 
+func enterForm(t *testing.T, w *provincetest.Fixture, commune, period string, totals map[string]int) {
+	t.Helper()
+	m, err := report.ParseMonths(period)
+	must(t, err)
+	must(t, docstore.Write(t.Context(), w.Hub, paper.Report{Commune: commune, From: m.From, To: m.To, Layout: m.Form() + "/2026", Totals: totals}.Edit()))
+}
+
 func enterYear(t *testing.T, w *provincetest.Fixture, commune string, births int) {
 	t.Helper()
-	totals := map[string]int{"end": 30000, "births": births, "deaths": 160}
-	must(t, docstore.Write(t.Context(), w.Hub, paper.Report{Commune: commune, From: year.From, To: year.To, Layout: "03-DSX/2026", Totals: totals}.Edit()))
+	enterForm(t, w, commune, "2026", map[string]int{"end": 30000, "births": births, "deaths": 160})
 }
 
 // 402 births among 30,300 persons are 13.3 per thousand. The book alone has 40.
@@ -77,4 +84,39 @@ func TestFewBooksBeforeThePaperArrives(t *testing.T) {
 	form := paper.Report{Commune: "99002", From: first.From, To: first.To, Layout: "02-DSX/2026", Totals: map[string]int{"end": 30000, "births": 97}}
 	must(t, docstore.Write(t.Context(), w.Hub, form.Edit()))
 	documenttest.Holds(t, textOf(t, w, first.Step(1)), "!Tỷ suất sinh thô là", "(300 người, chưa đại diện cho số chung)")
+}
+
+// The first commune has a book of one hamlet, with 300 persons and a birth in each month from July or January.
+func TestPaperBirthsAreNotDividedByAHamlet(t *testing.T) {
+	type forms map[string]map[string]int // of the first commune, by period
+	quarter := map[string]int{"end": 36500, "births": 90}
+	for _, c := range []struct {
+		name         string
+		opens, until population.Period
+		forms        forms
+		period, want string
+	}{
+		{"the quarter before is in doubt", year.From, year.From + 2, forms{"2026-Q1": quarter, "2026-04": {"births": 2}}, "2026-04", "!sinh thô là"},
+		{"no form has a population", year.From, year.From + 2, forms{"2026-04": {"births": 33}}, "2026-04", "!sinh thô là"},
+		// 2 births in 30 days.
+		{"the book is the whole commune", year.From, year.From + 2, forms{"2026-04": {"births": 2}}, "2026-04", "Tỷ suất sinh thô là 81,1‰"},
+		// 186 births in 36,500 × 181 + 300 × 184 person-days.
+		{"the book follows the paper", year.From + 6, year.To, forms{"2026-Q1": quarter, "2026-Q2": quarter}, "2026", "Tỷ suất sinh thô là 10,2‰"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := provincetest.Empty(t, 1, year.From)
+			book := w.Join(99001, c.opens.First(), 300)
+			for month := c.opens; month <= c.until; month++ {
+				book.Record(month, 1, 1)
+				book.Close(month)
+			}
+			w.Today = c.until.Last().AddDays(40)
+			for period, totals := range c.forms {
+				enterForm(t, w, "99001", period, totals)
+			}
+			m, err := report.ParseMonths(c.period)
+			must(t, err)
+			documenttest.Holds(t, textOf(t, w, m), c.want)
+		})
+	}
 }

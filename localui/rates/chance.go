@@ -27,9 +27,7 @@ func AgainstGoal(i indicator.Indicator, f indicator.Figure, goal float64, compar
 		return Unclear
 	}
 	if i.PerYear {
-		mean := float64(f.Count) * goal / f.Value
-		poisson := func(x int) float64 { return math.Exp(float64(x)*math.Log(mean) - mean - logFactorial(x)) }
-		return sideOf(f.Count, mean, poisson, comparisons)
+		return poisson(f.Count, float64(f.Count)*goal/f.Value, comparisons)
 	}
 	p := goal / 100
 	if i.Code == sexRatioAtBirth {
@@ -77,6 +75,11 @@ func trials(i indicator.Indicator, f indicator.Figure) (k, n int) {
 		return f.Count, f.Count + int(f.Of)
 	}
 	return min(f.Count, int(f.Of)), int(f.Of)
+}
+
+func poisson(k int, mean float64, comparisons int) Side {
+	chance := func(x int) float64 { return math.Exp(float64(x)*math.Log(mean) - mean - logFactorial(x)) }
+	return sideOf(k, mean, chance, comparisons)
 }
 
 func binomial(k, n int, p float64, comparisons int) Side {

@@ -18,11 +18,32 @@ func ownPopulation(p Part) int {
 	return 0
 }
 
+// maxBirthRate is above the crude birth rate of every country, per thousand.
+const maxBirthRate = 50
+
+// mayBeHamlet reports whether the population of o is that of a book which may hold only some of the places whose events
+// p has on paper. p and o are one part in two reports, or in the same.
+func mayBeHamlet(o, p Part) bool {
+	end := reports.RowOf(o.Report, "end")
+	if !p.Paper || p.Group || end.Paper != 0 {
+		return false
+	}
+	if !o.Complete { // as while the province has to say whether the book or the paper counts
+		return true
+	}
+	// If no form has a population, only the births show that the book is too small.
+	personYears := float64(end.Value) * years(report.Months{From: p.Report.From, To: p.Report.To})
+	return poisson(reports.RowOf(p.Report, "births").Paper, personYears*maxBirthRate/1000, 1) == Above
+}
+
 // meanPopulation returns the mean of p's population at both ends of m, or else the one population that is known, or 0.
 func (t *Territory) meanPopulation(p Part, m report.Months) float64 {
 	end := ownPopulation(p)
 	if end == 0 {
 		return float64(t.otherPopulation(p, nearby(m)))
+	}
+	if mayBeHamlet(p, p) {
+		return 0
 	}
 	start := startByBalance(p.Report, end)
 	if start <= 0 {
@@ -55,7 +76,7 @@ func (t *Territory) otherPopulation(p Part, periods []report.Months) int {
 	}
 	for _, m := range periods {
 		o := t.sum(m).byCode[p.Code]
-		if n := ownPopulation(o); n > 0 && (o.Complete || !o.Group) {
+		if n := ownPopulation(o); n > 0 && (o.Complete || !o.Group) && !mayBeHamlet(o, p) {
 			return n
 		}
 	}
