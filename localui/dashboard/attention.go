@@ -119,9 +119,9 @@ func (v *view) goalConcerns() (list []Concern) {
 			list = append(list, v.about(i, Deviation, v.Num(f.Count), v.Text("atlas.concern_early_count")))
 		case i.Code != "early_marriage" && fewCases(i, f):
 		case goal.isMissedBy(i, f):
-			add(v.goalMark(i, f, comparisons) == missed, goal.concernKey(i))
+			add(v.goalMark(i, v.withSource(i, v.place, f), comparisons) == missed, goal.concernKey(i))
 		case i.Code == "fertility" && f.Value < replacementLevel:
-			add(rates.AgainstGoal(i, f, replacementLevel, comparisons) == rates.Below, "atlas.concern_fertility")
+			add(rates.AgainstGoal(i, rates.Figure{Figure: f}, replacementLevel, comparisons) == rates.Below, "atlas.concern_fertility")
 		case i.Code == "early_marriage" && f.Count > 0:
 			add(true, "atlas.concern_early")
 		}

@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
+	"tramxa/localui/rates"
 )
 
 var (
@@ -259,11 +260,11 @@ func TestGoalMark(t *testing.T) {
 		n, of int
 		want  string
 	}{{95, 100, "met"}, {40, 100, "missed"}, {68, 100, ""}, {0, 10, ""}} {
-		if got := new(view).goalMark(named("prenatal_screening"), indicator.Share(c.n, c.of), 1); got != c.want {
+		if got := new(view).goalMark(named("prenatal_screening"), rates.Figure{Figure: indicator.Share(c.n, c.of)}, 1); got != c.want {
 			t.Errorf("%d/%d screened: got %q, want %q", c.n, c.of, got, c.want)
 		}
 	}
-	if got := new(view).goalMark(named("sex_ratio_at_birth"), indicator.Figure{Known: true, Value: 116, Count: 5800, Of: 5000}, 1); got != "missed" {
+	if got := new(view).goalMark(named("sex_ratio_at_birth"), rates.Figure{Figure: indicator.Figure{Known: true, Value: 116, Count: 5800, Of: 5000}}, 1); got != "missed" {
 		t.Errorf("116 boys per 100 girls: got %q, want missed", got)
 	}
 }

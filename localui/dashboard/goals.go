@@ -58,12 +58,12 @@ func (v *view) comparisons(list []indicator.Indicator) (n int) {
 const met, missed = "met", "missed"
 
 // goalMark returns met or missed if chance cannot explain the difference between f and the goal of i, and otherwise "".
-func (v *view) goalMark(i indicator.Indicator, f indicator.Figure, comparisons int) string {
+func (v *view) goalMark(i indicator.Indicator, f rates.Figure, comparisons int) string {
 	g := v.goal(i)
 	switch {
-	case g.value == 0 || fewCases(i, f) || rates.AgainstGoal(i, f, g.value, comparisons) == rates.Unclear:
+	case g.value == 0 || fewCases(i, f.Figure) || rates.AgainstGoal(i, f, g.value, comparisons) == rates.Unclear:
 		return ""
-	case g.isMissedBy(i, f):
+	case g.isMissedBy(i, f.Figure):
 		return missed
 	}
 	return met

@@ -53,6 +53,16 @@ func (v *view) rate(i indicator.Indicator, p indicator.Place, m report.Months) r
 	return v.rates.Of(i, p.Code, m)
 }
 
+// withSource returns f, p's disclosed figure of i in the selected months, with the source that a test of chance needs.
+func (v *view) withSource(i indicator.Indicator, p indicator.Place, f indicator.Figure) rates.Figure {
+	var rate rates.Figure
+	if rates.Allows(i) {
+		rate = v.rate(i, p, v.months)
+	}
+	rate.Figure = f
+	return rate
+}
+
 // fewBooks reports whether p's books hold under half of its reported population in the selected months.
 func (v *view) fewBooks(p indicator.Place) bool { return v.fewBooksIn(p, v.months) }
 

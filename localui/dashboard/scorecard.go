@@ -66,7 +66,7 @@ func (v *view) scorecardPage() *document {
 			c := v.figure(i, f)
 			v.markCoverage(&c, i, p)
 			if v.rankable(i, p, f) {
-				c.Mark = v.goalMark(i, f, comparisons)
+				c.Mark = v.goalMark(i, v.withSource(i, p, f), comparisons)
 			}
 			row = append(row, c)
 		}

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"tramxa/appliance/reporting/indicator"
 	"tramxa/localui/rates"
 	"tramxa/replication/province/yearplan"
 )
@@ -33,7 +32,7 @@ const (
 
 // A standing is a part's figure, and its side of the other parts.
 type standing struct {
-	indicator.Figure
+	rates.Figure
 	name string
 	side rates.Side
 }
@@ -50,7 +49,7 @@ func (p *period) judge() {
 		}
 	}
 	for code, list := range p.standings {
-		var figures []indicator.Figure
+		var figures []rates.Figure
 		for _, s := range list {
 			figures = append(figures, s.Figure)
 		}
@@ -70,7 +69,7 @@ func (p *period) judgeable(item yearplan.Item) (list []standing) {
 		f := p.rates.Of(i, l.Code, p.query.Months)
 		fewEvents := i.PerYear && f.Small // a rate's denominator is person-years, which say nothing of the number of cases
 		if f.Known && !f.Minor && !fewEvents && f.Of >= minCases && !(f.Partial && isCumulative(item)) {
-			list = append(list, standing{Figure: f.Figure, name: l.Title()})
+			list = append(list, standing{Figure: f, name: l.Title()})
 		}
 	}
 	return list

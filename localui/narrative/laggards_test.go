@@ -18,7 +18,7 @@ const (
 )
 
 // yearOfChance returns the yearly form of a commune or province in which every person has the same chances. They miss
-// the goals for 2030.
+// the goals for 2030. Many of those who are screened in pregnancy or checked before marriage give birth or marry in another period.
 func yearOfChance(rng *rand.Rand, persons int) map[string]int {
 	some := func(n int, chance float64) (k int) {
 		for range n {
@@ -36,8 +36,8 @@ func yearOfChance(rng *rand.Rand, persons int) map[string]int {
 		"deaths": some(persons, .006), "married": married, "stock(age 60-)": elderly,
 		couples + ")": wives, couples + ", using 1-8)": using, couples + ", using 8)": some(using, .1),
 		newbornsScreened: some(born, .6),
-		"persons(health_checked, what 1, tested 1-4, once)": some(born, .55),
-		"persons(health_checked, what 3, once)":             some(married, .4),
+		"persons(health_checked, what 1, tested 1-4, once)": some(persons, .014*.55),
+		"persons(health_checked, what 3, once)":             some(persons, .012*.4),
 		"persons(health_checked, what 4, once)":             some(elderly, .5),
 	}
 }

@@ -2,6 +2,7 @@ package rates
 
 import (
 	"math"
+	"slices"
 
 	"tramxa/appliance/reporting/indicator"
 )
@@ -20,31 +21,32 @@ const (
 // gets an equal share of it, half for each side: the Bonferroni method (Bland and Altman, BMJ 1995;310:170).
 const risk = 0.05
 
-// AgainstGoal compares f with a goal: a share or the sex ratio at birth by the exact binomial test, and a rate by
+// AgainstGoal compares f with a goal: a share or ratio by the exact binomial test, and a rate by
 // Poisson's. comparisons is the number of all comparisons that the reader sees together.
-func AgainstGoal(i indicator.Indicator, f indicator.Figure, goal float64, comparisons int) Side {
+func AgainstGoal(i indicator.Indicator, f Figure, goal float64, comparisons int) Side {
 	if !f.Known || i.PerYear && f.Value <= 0 {
 		return Unclear
 	}
 	if i.PerYear {
 		return poisson(f.Count, float64(f.Count)*goal/f.Value, comparisons)
 	}
-	p := goal / 100
-	if i.Code == sexRatioAtBirth {
+	p, ratio := goal/100, isRatio(i, f)
+	if ratio {
 		p = goal / (goal + 100)
 	}
-	k, n := trials(i, f)
+	k, n := trials(i, f, ratio)
 	return binomial(k, n, p, comparisons)
 }
 
-// AgainstOthers compares each of the known figures with all the others together: a share or the sex ratio at birth by
+// AgainstOthers compares each of the known figures with all the others together: a share or ratio by
 // Fisher's exact test, and a rate by the binomial test of its share of all events. A rate must be positive.
 // comparisons is as for [AgainstGoal].
-func AgainstOthers(i indicator.Indicator, figures []indicator.Figure, comparisons int) []Side {
+func AgainstOthers(i indicator.Indicator, figures []Figure, comparisons int) []Side {
+	ratio := slices.ContainsFunc(figures, func(f Figure) bool { return isRatio(i, f) })
 	var events, cases int
 	var exposure float64
 	for _, f := range figures {
-		k, n := trials(i, f)
+		k, n := trials(i, f, ratio)
 		events += k
 		cases += n
 		if i.PerYear {
@@ -53,7 +55,7 @@ func AgainstOthers(i indicator.Indicator, figures []indicator.Figure, comparison
 	}
 	sides := make([]Side, len(figures))
 	for at, f := range figures {
-		k, n := trials(i, f)
+		k, n := trials(i, f, ratio)
 		if i.PerYear {
 			sides[at] = binomial(k, events, float64(k)/f.Value/exposure, comparisons)
 			continue
@@ -66,12 +68,17 @@ func AgainstOthers(i indicator.Indicator, figures []indicator.Figure, comparison
 	return sides
 }
 
-// trials returns f as k events in n cases. n has no meaning for a rate.
-func trials(i indicator.Indicator, f indicator.Figure) (k, n int) {
+// isRatio reports whether the numerator of f is not a part of its denominator.
+func isRatio(i indicator.Indicator, f Figure) bool {
+	return i.Code == sexRatioAtBirth || f.terms.unpaired
+}
+
+// trials returns f as k events in n cases. The cases of a ratio are both its counts. n has no meaning for a rate.
+func trials(i indicator.Indicator, f Figure, ratio bool) (k, n int) {
 	switch {
 	case i.PerYear:
 		return f.Count, 0
-	case i.Code == sexRatioAtBirth:
+	case ratio:
 		return f.Count, f.Count + int(f.Of)
 	}
 	return min(f.Count, int(f.Of)), int(f.Of)

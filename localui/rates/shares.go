@@ -18,6 +18,9 @@ const (
 type share struct {
 	count, less, base string
 	atEnd             bool // the base is a state at the end of the period, so shorter periods cannot be added
+	// unpaired is set if the count comes months before the event of the base, as a screening does before the birth.
+	// The two then vary independently, and their ratio varies more than a share of the base would.
+	unpaired bool
 	// formula is set if the rows count other persons than the indicator does, such as those screened in the
 	// period instead of those born in it. They replace the books only in a report that has more than books.
 	formula i18n.Text
@@ -36,11 +39,11 @@ var shares = map[string]share{
 	"early_marriage": {count: "married_under_age", base: "married"},
 	"any_method":     {count: reports.UsingID, base: couplesID, atEnd: true},
 	"modern_method":  {count: reports.UsingID, less: "stock.age_15-49.married.using_8.women", base: couplesID, atEnd: true},
-	"prenatal_screening": {count: reports.PrenatalID, base: "births",
+	"prenatal_screening": {count: reports.PrenatalID, base: "births", unpaired: true,
 		formula: i18n.Text{Vi: "Phụ nữ mang thai được sàng lọc đủ 4 bệnh trong kỳ ÷ số trẻ sinh × 100", En: "Pregnant women tested for all 4 diseases in the period ÷ births × 100"}},
 	"newborn_screening": {count: reports.NewbornID, base: "births",
 		formula: i18n.Text{Vi: "Trẻ được sàng lọc đủ 5 bệnh trong kỳ ÷ số trẻ sinh × 100", En: "Children tested for all 5 diseases in the period ÷ births × 100"}},
-	"premarital_check": {count: "health_checked.once.what_3", base: "married",
+	"premarital_check": {count: "health_checked.once.what_3", base: "married", unpaired: true,
 		formula: i18n.Text{Vi: "Người được tư vấn, khám trong kỳ ÷ số người kết hôn × 100", En: "Persons advised and checked in the period ÷ persons who married × 100"}},
 	"elderly_check": {count: "health_checked.once.what_4", base: elderlyID, atEnd: true,
 		formula: i18n.Text{Vi: "Người cao tuổi được khám trong kỳ ÷ người từ 60 tuổi cuối kỳ × 100", En: "Elderly persons checked in the period ÷ persons of 60 and over at the end × 100"}},
@@ -93,7 +96,7 @@ func (s share) read(i indicator.Indicator, r *report.Report, onlyPaper bool) (t 
 	if s.less != "" {
 		less = reports.RowOf(r, s.less)
 	}
-	t = terms{count: count.Value - less.Value, fromReport: true, exceedsBooks: onlyPaper, lacksMonths: base.Incomplete}
+	t = terms{count: count.Value - less.Value, fromReport: true, exceedsBooks: onlyPaper, lacksMonths: base.Incomplete, unpaired: s.unpaired}
 	for _, row := range []report.Row{count, less, base} {
 		if row.Blank || row.Incomplete != base.Incomplete {
 			return t, false

@@ -14,6 +14,7 @@ type terms struct {
 	unrecorded  int
 
 	fromReport, exceedsBooks, lacksMonths bool // see Figure
+	unpaired                              bool // see share
 }
 
 func (t *terms) add(o terms) {
@@ -25,6 +26,7 @@ func (t *terms) add(o terms) {
 	t.fromReport = t.fromReport || o.fromReport
 	t.exceedsBooks = t.exceedsBooks || o.exceedsBooks
 	t.lacksMonths = t.lacksMonths || o.lacksMonths
+	t.unpaired = t.unpaired || o.unpaired
 }
 
 // bookTerms returns the terms of i in the totals of some books. ok is false if the books do not count in it.
@@ -53,8 +55,7 @@ func (t terms) figure(i indicator.Indicator) (f indicator.Figure) {
 	case i.PerYear:
 		f = indicator.NetRate(t.count, t.less, t.base)
 	case i.Code == sexRatioAtBirth:
-		s.Events[indicator.Boys], s.Events[indicator.Girls], s.Events[indicator.Births] = n, of, n+of
-		f = i.Of(&s)
+		f = odds(n, of)
 	case i.Code == "sex_ratio":
 		s.End.Persons[population.Male][0], s.End.Persons[population.Female][0] = n, of
 		f = i.Of(&s)
@@ -65,9 +66,21 @@ func (t terms) figure(i indicator.Indicator) (f indicator.Figure) {
 	default: // a period can have more screenings than births
 		f = indicator.Share(min(t.count, int(of)), int(of))
 		f.Count = t.count
+		if t.unpaired {
+			ratio := odds(n, of)
+			f.Low, f.High = min(ratio.Low, 100), min(ratio.High, 100)
+		}
 	}
 	f.Unknown, f.Unrecorded = t.unknown, t.unrecorded
 	return f
+}
+
+// odds returns n per hundred of others, with the confidence interval of a ratio of two independent counts.
+func odds(n, others int32) indicator.Figure {
+	var s indicator.Sum
+	s.Events[indicator.Boys], s.Events[indicator.Girls], s.Events[indicator.Births] = n, others, n+others
+	i, _ := indicator.ByCode(sexRatioAtBirth)
+	return i.Of(&s)
 }
 
 // Disclosed recomputes f, a value of i that is FromReport, from the counts that a rule allows for a place.
