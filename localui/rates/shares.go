@@ -61,6 +61,9 @@ func (t *Territory) shareTerms(i indicator.Indicator, p Part, m report.Months) (
 	case i.Health && books.Unrecorded > 0 && !isAdded(reports.RowOf(p.Report, s.count)): // its zero means "never recorded"
 		ok = false
 	case rows.exceedsBooks:
+		if i.Health && s.isApproximate() && books.Unrecorded > 0 {
+			rows = t.withoutUnrecorded(i, p, m, rows)
+		}
 	case !t.hasEnded(m), p.Report.Unreported, p.Report.NoData:
 		ok = false
 	case s.isApproximate():
@@ -69,6 +72,26 @@ func (t *Territory) shareTerms(i indicator.Indicator, p Part, m report.Months) (
 		ok = printedCounts(i, rows.figure(i)) != printedCounts(i, books)
 	}
 	return rows, ok
+}
+
+// withoutUnrecorded removes from rows, the terms of a check in p's report, the books that have never recorded one.
+// The report has their births, and a zero that means "unknown".
+func (t *Territory) withoutUnrecorded(i indicator.Indicator, p Part, m report.Months, rows terms) terms {
+	base, books := reports.RowOf(p.Report, shares[i.Code].base), i.Of(t.Books(p.Code, m))
+	unrecorded := base.Value - base.Paper - base.Carried - int(books.Of) - books.Unknown
+	if unrecorded <= 0 || !isAdded(base) {
+		return rows
+	}
+	if p.Group {
+		rows.base -= float64(unrecorded)
+		rows.unrecorded = books.Unrecorded
+		return rows
+	}
+	// A commune's form for all of m also has the checks of the book's months, and then the pieces have fewer.
+	if pieces := t.piecewise(i, p, m); pieces.exceedsBooks && pieces.count == rows.count {
+		return pieces
+	}
+	return rows
 }
 
 // printedCounts returns the numerator and denominator of f with the unknown cases that a report's rows include.

@@ -91,3 +91,30 @@ func TestMethodsBesideASmallBook(t *testing.T) {
 		}
 	}
 }
+
+// Paper has 24 births and 18 screenings. The book has 24 births from July on, and has never recorded a screening.
+func TestScreeningLeavesOutABookWithoutAny(t *testing.T) {
+	const screened = "persons(health_checked, what 2, tested 5-9)"
+	books := map[string]indicator.Book{"A": book(2400, func(m *indicator.Month, month int) {
+		if month == 7 {
+			m.Events[indicator.Births] = 24
+		}
+	})}
+	year := func(group bool) []Part {
+		rows := map[string]report.Row{"births": {Value: 48, Paper: 24}, screened: {Value: 18, Paper: 18}}
+		return []Part{{Code: "A", Report: form(t, "2026", rows), Complete: true, Paper: true, Group: group}}
+	}
+	for _, c := range []struct {
+		name  string
+		forms forms
+		want  float64
+	}{
+		{"a province", forms{"2026": year(true)}, 75},
+		{"a commune with a quarter on paper", forms{"2026": year(false), "2026-Q1": {paper(t, "A", "2026-Q1", totals{"births": 24, screened: 18})}}, 75},
+		{"a commune whose yearly form has the screenings", forms{"2026": year(false)}, 37.5},
+	} {
+		if got := territory(c.forms, books).Of(named("newborn_screening"), "", months("2026")); got.Value != c.want {
+			t.Errorf("%s: got %v, want %v", c.name, got.Value, c.want)
+		}
+	}
+}
