@@ -89,12 +89,12 @@ func (p *period) ratesTable() []document.Block {
 		items = append(items, item)
 		t.Columns = append(t.Columns, number(item.Name.Vi+" ("+item.Unit.Vi+")", 22))
 	}
-	figures := func(code string, cells ...string) []string {
+	figures := func(l submissions.Line, cells ...string) []string {
 		for _, item := range items {
-			switch f := p.rates.Of(indicatorOf(item), code, p.query.Months); {
+			switch f := p.rates.Of(indicatorOf(item), l.Code, p.query.Months); {
 			case !f.Known || f.Minor:
 				cells = append(cells, "–")
-			case f.Partial || f.Small:
+			case f.Partial || f.Small || isPilot(l):
 				cells = append(cells, "*"+digits(item, f.Value))
 			default:
 				cells = append(cells, digits(item, f.Value))
@@ -103,9 +103,9 @@ func (p *period) ratesTable() []document.Block {
 		return cells
 	}
 	for n, l := range p.known {
-		t.Add(figures(l.Code, strconv.Itoa(n+1), l.Title())...)
+		t.Add(figures(l, strconv.Itoa(n+1), l.Title())...)
 	}
-	t.Rows = append(t.Rows, document.Row{Cells: figures("", "", "Mức chung"), Bold: true})
+	t.Rows = append(t.Rows, document.Row{Cells: figures(submissions.Line{}, "", "Mức chung"), Bold: true})
 	caption := document.Paragraph("Các chỉ số chính của từng " + p.parts + " (cách tính ở Phụ lục III):")
 	return []document.Block{caption, t, document.Note("Dấu –: chưa tính được. Dấu *: còn thiếu số liệu hoặc ít trường hợp.")}
 }

@@ -6,7 +6,11 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/reporting/coverage"
+	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui/printout/document/documenttest"
+	"tramxa/localui/rates"
 	"tramxa/replication/docstore"
 	"tramxa/replication/province/paper"
 	"tramxa/replication/province/provincetest"
@@ -87,4 +91,19 @@ func TestWorseCommuneIsNamed(t *testing.T) {
 		}
 	})
 	documenttest.Holds(t, text, "Thấp hơn rõ rệt so với mức chung: Xã Thử 7 (45,0%).", "Cao hơn rõ rệt so với mức chung: Xã Thử 8 (185,7 trai/100 gái).")
+}
+
+func TestPilotDoesNotStandForItsProvince(t *testing.T) {
+	var books indicator.Sum
+	books.Events[indicator.Births], books.Events[indicator.Boys], books.Events[indicator.Girls] = 700, 400, 300
+	p := &period{rates: &rates.Territory{
+		Parts: func(report.Months) []rates.Part { return nil },
+		Books: func(string, report.Months) *indicator.Sum { return &books },
+	}}
+	for joined, want := range map[int]int{2: 0, 66: 1} {
+		p.known = lines{{Communes: coverage.Counts{Closed: joined, NotJoined: communes - joined}}}
+		if got := len(p.judgeable(itemOf("sex_ratio_at_birth"))); got != want {
+			t.Errorf("books in %d of %d communes: got %d provinces to judge, want %d", joined, communes, got, want)
+		}
+	}
 }
