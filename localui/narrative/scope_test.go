@@ -78,12 +78,13 @@ func TestAnnexSaysWhetherProvinceHasSigned(t *testing.T) {
 	}
 }
 
-// The second quarter's form has not arrived, but the first one's says how small the book is.
+// January and the second quarter have no form, but that of the first quarter says how small the book is.
 func TestFewBooksBeforeThePaperArrives(t *testing.T) {
 	w, first := smallBook(t), report.QuarterOf(year.From)
-	form := paper.Report{Commune: "99002", From: first.From, To: first.To, Layout: "02-DSX/2026", Totals: map[string]int{"end": 30000, "births": 97}}
-	must(t, docstore.Write(t.Context(), w.Hub, form.Edit()))
-	documenttest.Holds(t, textOf(t, w, first.Step(1)), "!Tỷ suất sinh thô là", "(300 người, chưa đại diện cho số chung)")
+	enterForm(t, w, "99002", "2026-Q1", map[string]int{"end": 30000, "births": 97})
+	for _, m := range []report.Months{{From: first.From, To: first.From}, first.Step(1)} {
+		documenttest.Holds(t, textOf(t, w, m), "!Tỷ suất sinh thô là", "(300 người, chưa đại diện cho số chung)")
+	}
 }
 
 // The first commune has a book of one hamlet, with 300 persons and a birth in each month from July or January.

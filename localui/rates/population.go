@@ -100,7 +100,7 @@ func nearby(m report.Months) []report.Months {
 }
 
 // FewBooks reports whether the books hold under half of the reported population of a part, or of the territory if
-// code is "". If m has no report, or its paper has not arrived, the population is that of the last report with paper.
+// code is "". If m has no report, or its paper has not arrived, the population is that of a nearby report with paper.
 func (t *Territory) FewBooks(code string, m report.Months) bool {
 	s := t.sum(m)
 	few, ok := s.fewBooks[code]
@@ -119,7 +119,7 @@ func mayAwaitPaper(p Part) bool {
 func (t *Territory) fewBooks(code string, m report.Months) bool {
 	reported := m
 	if s := t.sum(m); s.parts == nil || !s.exceedsBooks && slices.ContainsFunc(s.partsOf(code), mayAwaitPaper) {
-		periods := endedBy(m.To)
+		periods := nearby(m)
 		n := slices.IndexFunc(periods, func(o report.Months) bool { return t.sum(o).exceedsBooks })
 		if n < 0 {
 			return false
