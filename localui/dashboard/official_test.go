@@ -49,7 +49,10 @@ func TestPagesHaveTheTotalsOfTheReport(t *testing.T) {
 			o.get(t, "/thong-ke?ky=2026-02..2026-12", "<b>12</b>", `compared soft">Chỉ tính từ sổ.`, "Xem số báo cáo")
 			o.get(t, "/thong-ke/bang?ky=2026-02..2026-12&chi-so=births", "⚠ Chỉ tính từ sổ. Xem số báo cáo")
 			o.get(t, "/thong-ke?ky=2026-01..2026-09", "<b>18</b>", "sinh 6/18") // two carried quarters and one in the book
-			o.get(t, "/nien-giam?ky=2026", "Số trẻ sinh là 72 trẻ", "sinh 10/72", "Tỷ suất sinh thô là 77,3‰")
+			page = o.get(t, "/nien-giam?ky=2026", "Số trẻ sinh là 72 trẻ", "sinh 10/72", "Tỷ suất sinh thô là 77,3‰")
+			_, forecast, _ := strings.Cut(page, "chỗ học lớp 1")
+			forecast, _, _ = strings.Cut(forecast, "<h2")
+			holds(t, forecast, "Chỉ tính từ sổ, không kể báo cáo giấy")
 		})
 	}
 	nation.get(t, "/thong-ke?ky=2026&don-vi=99", "<b>932</b>", "<b>72</b>")

@@ -46,7 +46,11 @@ func (v *view) forecastChapter() []panel {
 	if f.Years == nil || v.rule.Hides(f.Years[0].Persons) {
 		return nil
 	}
-	return []panel{{Title: v.Text("atlas.chapter_forecast"), Sentences: v.outlook(f)}, v.fan(f), v.seriesPanel(f, firstGrade), v.years(f)}
+	said := v.outlook(f)
+	if v.booksArePart() {
+		said = append(said, v.Text("atlas.trend_books_only"))
+	}
+	return []panel{{Title: v.Text("atlas.chapter_forecast"), Sentences: said}, v.fan(f), v.seriesPanel(f, firstGrade), v.years(f)}
 }
 
 // health returns the contraception and screening panels. It leaves out the methods if the share of users is unknown.
