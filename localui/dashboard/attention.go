@@ -37,7 +37,7 @@ func (v *view) concerns() ([]Concern, error) {
 	var list []Concern
 	if v.land.Concerns != nil {
 		var err error
-		if list, err = v.land.Concerns(v.place.Code); err != nil {
+		if list, err = v.land.Concerns(v.place.Code, v.months); err != nil {
 			return nil, err
 		}
 	}

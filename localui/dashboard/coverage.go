@@ -52,7 +52,11 @@ func (v *view) readCover(m report.Months, code string) (report.Cover, error) {
 // coverLabel sums up the notes in a few words.
 func (v *view) coverLabel() string {
 	if v.place.Code == "" && !v.hamlets && v.cover.States.Total() > 1 {
-		return v.Text("atlas.cover", "n", v.cover.States.Reported(), "of", v.cover.States.Total())
+		label := v.Text("atlas.cover", "n", v.cover.States.Reported(), "of", v.cover.States.Total())
+		if n := v.signedEdition(); n != 0 {
+			label += ", " + v.Text("atlas.signed", "n", n)
+		}
+		return label
 	}
 	state, _, _ := strings.Cut(cmp.Or(v.stateOf(v.place), coverage.Closed.Label().In(v.Lang)), ";")
 	first, size := utf8.DecodeRuneInString(state)

@@ -67,8 +67,9 @@ type Data struct {
 	Plan func(year int) ([]Target, error)
 	// PartMissing, if set, returns the communes that have absorbed one without a book in m.
 	PartMissing func(m report.Months) (codes []string, err error)
-	// Concerns, if set, returns what else needs attention in the subdivision code, or in the whole region.
-	Concerns func(code string) ([]Concern, error)
+	// Concerns, if set, returns what else needs attention in the subdivision code, or in the whole region,
+	// on a page about the months m.
+	Concerns func(code string, m report.Months) ([]Concern, error)
 	Remedies map[string]Remedy // by indicator code
 	// Registers returns the books of the subdivision code, or of the whole region. A station is asked only for the latter.
 	Registers func(code string) ([]demography.Book, error)

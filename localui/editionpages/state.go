@@ -68,38 +68,51 @@ func ReadState(ctx context.Context, w localui.Localizer, o editions.Office, m re
 		s.Links = append(s.Links, localui.Link{Href: SumPath + "?ky=" + m.String() + "&mau=" + sum.Form, Label: w.Text("edition.current")})
 	}
 	if related {
-		s.Related, err = relatedDue(ctx, w, o, m)
+		s.Related, err = DueLinks(ctx, w, o, m, m)
 	}
 	return s, err
 }
 
-// StateLink returns a link to the latest edition of m, whose label says whether a new one is due.
-// It returns the zero Link if m is not signed.
-func StateLink(ctx context.Context, w localui.Localizer, o editions.Office, m report.Months) (localui.Link, error) {
-	all, err := o.Of(m)
-	if err != nil || len(all) == 0 {
-		return localui.Link{}, err
-	}
-	s, err := o.Status(ctx, m)
-	if err != nil {
-		return localui.Link{}, err
-	}
-	link := localui.Link{Href: Href(m, editions.Latest), Label: "✓ " + w.Text("edition.board", "n", s.Latest().Number, "date", w.Date(s.Latest().Date))}
-	if s.Due() {
-		link.Label = "⚠ " + w.Text("edition.due")
-	}
-	return link, nil
+// A Signing is a link to a period's latest edition. It is zero if the period is not signed.
+type Signing struct {
+	localui.Link
+	Number int
+	Due    bool // the figures have changed since
 }
 
-// relatedDue links to the other signed periods that overlap m and need a new edition.
-func relatedDue(ctx context.Context, w localui.Localizer, o editions.Office, m report.Months) (links []localui.Link, _ error) {
-	statuses, err := o.Statuses(ctx, m)
-	for _, s := range statuses {
-		if s.Months != m && s.Due() {
-			links = append(links, localui.Link{Href: Href(s.Months, editions.Latest), Label: w.PeriodName(s.Months)})
+// ReadSigning returns the Signing of the months m.
+func ReadSigning(ctx context.Context, w localui.Localizer, o editions.Office, m report.Months) (Signing, error) {
+	all, err := o.Of(m)
+	if err != nil || len(all) == 0 {
+		return Signing{}, err
+	}
+	status, err := o.Status(ctx, m)
+	if err != nil {
+		return Signing{}, err
+	}
+	s := Signing{Number: status.Latest().Number, Due: status.Due()}
+	s.Href = Href(m, editions.Latest)
+	s.Label = "✓ " + w.Text("edition.board", "n", s.Number, "date", w.Date(status.Latest().Date))
+	if s.Due {
+		s.Label = "⚠ " + w.Text("edition.due")
+	}
+	return s, nil
+}
+
+// DueLinks links to the signed periods that overlap the months m and need a new edition, except for shown.
+func DueLinks(ctx context.Context, w localui.Localizer, o editions.Office, m, shown report.Months) (links []localui.Link, _ error) {
+	for from := m.From; from <= m.To; from = report.YearOf(from).To + 1 {
+		statuses, err := o.Statuses(ctx, report.Months{From: from, To: min(m.To, report.YearOf(from).To)})
+		if err != nil {
+			return nil, err
+		}
+		for _, s := range statuses {
+			if s.Months != shown && s.Due() {
+				links = append(links, localui.Link{Href: Href(s.Months, editions.Latest), Label: w.PeriodName(s.Months)})
+			}
 		}
 	}
-	return links, err
+	return links, nil
 }
 
 func changesOf(w localui.Localizer, d editions.Difference) Changes {

@@ -1,12 +1,14 @@
 package hubpages
 
 import (
+	"context"
 	"net/http"
 	"strings"
 
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
+	"tramxa/localui/dashboard"
 	"tramxa/localui/editionpages"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/editions"
@@ -78,14 +80,38 @@ func (h *hubPages) editionState(r *http.Request, v *localui.Visit, q submissions
 	return s, err
 }
 
-// signingState returns a link that says on the board whether the office has signed the months m.
-// It returns the zero Link if the office has not.
-func (h *hubPages) signingState(r *http.Request, w localui.Localizer, m report.Months) (localui.Link, error) {
-	scope := selectionOf(r.Context())
+// signingOf returns the office's own signing of the months m. Only the whole territory has one.
+func (h *hubPages) signingOf(ctx context.Context, w localui.Localizer, m report.Months) (editionpages.Signing, error) {
+	scope := selectionOf(ctx)
 	if !h.signs() || scope.Code != "" {
-		return localui.Link{}, nil
+		return editionpages.Signing{}, nil
 	}
-	return editionpages.StateLink(r.Context(), w, h.officeOf(scope.Scope), m)
+	return editionpages.ReadSigning(ctx, w, h.officeOf(scope.Scope), m)
+}
+
+// dueEditions is like editionpages.DueLinks for the server's own office, if it signs.
+func (h *hubPages) dueEditions(ctx context.Context, w localui.Localizer, m, shown report.Months) ([]localui.Link, error) {
+	if !h.signs() {
+		return nil, nil
+	}
+	all, err := h.scopes(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return editionpages.DueLinks(ctx, w, h.officeOf(all[0]), m, shown)
+}
+
+// editionConcerns returns a concern if the dashboard shows an edition of the months m whose figures have changed.
+func (h *hubPages) editionConcerns(ctx context.Context, v *localui.Visit, m report.Months) ([]dashboard.Concern, error) {
+	if selectionOf(ctx).edition == "" || !h.may(v, seeWork) {
+		return nil, nil
+	}
+	s, err := h.signingOf(ctx, v.Localizer, m)
+	if err != nil || !s.Due {
+		return nil, err
+	}
+	return []dashboard.Concern{{Urgency: dashboard.Overdue, Figure: v.Text("edition.number", "n", s.Number), Text: v.Text("edition.outdated"),
+		Action: v.Text("edition.again"), Href: s.Href}}, nil
 }
 
 // sharedBy returns the service for a request that publishes figures.

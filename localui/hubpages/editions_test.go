@@ -58,8 +58,9 @@ func TestPagesKeepTheSignedReportAfterACorrection(t *testing.T) {
 	file(99002, 600)
 	o.open("/tong-hop?ky=2026-Q1&ban=ky", nil, 200, "cần phát hành lại", "Xã Thử 2: 1 số đã đổi", "Phát hành lại")
 	o.open("/?ky=2026-Q1", nil, 200, "cần phát hành lại", `href="/tong-hop?ky=2026-Q1&amp;ban=ky"`, `href="/thong-ke?ban=ky&amp;ky=2026-Q1"`)
-	o.open("/thong-ke?ky=2026-Q1&ban=ky", nil, 200, "Theo báo cáo đã ký lần 1", "1.200", "!1.300", "ban=ky&amp;ky=2026-Q1&amp;tep=pdf")
-	o.open("/thong-ke?ky=2026-Q1", nil, 200, "1.300", "!đã ký lần 1")
+	o.open("/thong-ke?ky=2026-Q1&ban=ky", nil, 200, "Theo báo cáo đã ký lần 1", "xã, ký lần 1", "đã cũ: số liệu đã đổi", "1.200", "!1.300", "ban=ky&amp;ky=2026-Q1&amp;tep=pdf")
+	o.open("/thong-ke?ky=2026-Q1", nil, 200, "1.300", "!ký lần 1")
+	o.open("/?ky=2026-04", nil, 200, `cần phát hành lại: <a href="/tong-hop?ban=ky&amp;ky=2026-Q1"`, "!<progress")
 	live := o.open("/tong-hop?ky=2026-Q1", nil, 200, "Đây là số hiện nay", "/tong-hop.docx?ban=ky")
 	if o.open(printLink(live), nil, 200) != first {
 		t.Error("got another PDF after the correction, want the edition's")
@@ -70,7 +71,7 @@ func TestPagesKeepTheSignedReportAfterACorrection(t *testing.T) {
 	if text := documenttest.Text(t, o.open("/tong-hop.docx?ky=2026-Q1&ban=ky", nil, 200)); !strings.Contains(text, "Số trẻ sinh là 1.200") || !strings.Contains(text, "bản đã ký lần 1") {
 		t.Errorf("got the draft\n%s\nwant the 1.200 births of edition 1", text)
 	}
-	o.open("/co-quan/du-lieu-mo", nil, 200, `name="ban" value="ky"`)
+	o.open("/co-quan/du-lieu-mo", nil, 200, `name="ban" value="ky"`, "cần phát hành lại")
 	o.open("/co-quan/du-lieu-mo", url.Values{"year": {"2026-Q1"}, "do": {"draft"}}, 200, ",births,1300,")
 	o.open("/co-quan/du-lieu-mo", url.Values{"year": {"2026-Q1"}, "do": {"draft"}, "ban": {"ky"}}, 200, ",births,1200,")
 	o.open("/co-quan/du-lieu-mo", url.Values{"year": {"2026-Q1"}, "do": {"publish"}, "ban": {"ky"}, "incomplete": {"on"}}, 200)
@@ -84,6 +85,7 @@ func TestPagesKeepTheSignedReportAfterACorrection(t *testing.T) {
 	form.Set("ly-do", "Xã Thử 2 đính chính")
 	o.open("/tong-hop/ky?ky=2026-Q1", form, 200, "Đã ký, lần 2", "Xã Thử 2 đính chính", "1.300", "!cần phát hành lại")
 	o.open("/?ky=2026-Q1", nil, 200, "Báo cáo kỳ này đã ký, lần 2")
+	o.open("/co-quan/du-lieu-mo", nil, 200, "lần 1, nhưng đã có lần 2", "!cần phát hành lại")
 	old := o.open("/tong-hop?ky=2026-Q1&ban=1", nil, 200, "Đây là bản cũ", "1.200")
 	if o.open(printLink(old), nil, 200) != first {
 		t.Error("got another PDF of edition 1 after the reissue, want the same")

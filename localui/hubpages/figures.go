@@ -1,6 +1,7 @@
 package hubpages
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -73,7 +74,11 @@ func (h *hubPages) addFigures() {
 			if err != nil {
 				return err
 			}
-			data.Concerns = func(code string) ([]dashboard.Concern, error) { return h.concerns(ctx, v, code) }
+			data.Concerns = func(code string, m report.Months) ([]dashboard.Concern, error) {
+				outdated, err1 := h.editionConcerns(ctx, v, m)
+				others, err2 := h.concerns(ctx, v, code)
+				return append(outdated, others...), cmp.Or(err1, err2)
+			}
 			return show(data)
 		})
 	}

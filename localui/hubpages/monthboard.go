@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
+	"tramxa/localui/editionpages"
 	"tramxa/localui/paperpages"
 	"tramxa/replication/province/paperentry"
 	"tramxa/replication/province/staff"
@@ -39,7 +40,8 @@ type dueBody struct {
 	MayEnter      bool   // the user may type paper reports
 	Rechecks      int    // open questions about the running totals of paper reports
 	Doubts        []paperpages.DoubtView
-	Signing       localui.Link // to the office's own signed report
+	Signing       editionpages.Signing // of the office itself
+	DueEditions   []localui.Link       // of other periods
 	SumHref       string
 	TakesPaper    bool // the server takes paper reports from the board's parts
 	Hub           bool // the hub's own pages and actions are available
@@ -190,7 +192,11 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 			return err
 		}
 	}
-	if b.Signing, err = h.signingState(r, v.Localizer, m); err != nil {
+	if b.Signing, err = h.signingOf(r.Context(), v.Localizer, m); err != nil {
+		return err
+	}
+	// Most corrections concern the month before. The list of editions checks the whole year.
+	if b.DueEditions, err = h.dueEditions(r.Context(), v.Localizer, report.Months{From: m.From - 1, To: m.To}, m); err != nil {
 		return err
 	}
 	b.SumHref = "/tong-hop?ky=" + b.Period + string(v.Scope.Query())
@@ -238,7 +244,7 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 			b.Lines = append(b.Lines, lines...)
 		}
 	}
-	b.Progress = progress(v.Localizer, b.Rows)
+	b.Progress = progress(v.Localizer, scope.Level, b.Rows)
 	b.States = statesText(v.Localizer, b.Board)
 	b.Saved = b.Hub && q.Has("lien-he")
 	if n := countPartialOpen(b.Rows); n > 0 && b.Cover.Paper == nil {
@@ -269,15 +275,22 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 	return h.Show(w, v, http.StatusOK, "due", v.Text("due.title", "period", periodInText(v.Localizer, m)), b)
 }
 
-// progress counts the parts that have joined, closed the month and signed its report.
-func progress(w localui.Localizer, rows []submissions.Row) []dueChip {
-	steps := []dueChip{{Label: w.Text("due.joined")}, {Label: w.Text("due.closed")}, {Label: w.Text("state.station.month.signed")}}
+// progress counts the parts that have joined, closed the month and signed its report. A commune's steps are
+// those of its book, while a province takes the first two on paper too. It returns nil if no part has begun.
+func progress(w localui.Localizer, level coverage.Level, rows []submissions.Row) []dueChip {
+	steps := []dueChip{{Label: w.Text("due.joined")}, {Label: w.Text("due.closed")}, {Label: w.Text("due.parts_signed")}}
 	for _, r := range rows {
-		for i, reached := range []bool{r.Coverage != coverage.NotJoined || lacksBook(r), r.Coverage == coverage.Closed, r.State == submissions.Signed} {
+		onPaper := level.OfProvinces() && r.Paper != nil
+		joined := r.Coverage != coverage.NotJoined || lacksBook(r) || onPaper
+		closed := r.Coverage == coverage.Closed || onPaper && r.Paper.Complete
+		for i, reached := range []bool{joined, closed, r.State == submissions.Signed} {
 			if reached {
 				steps[i].N++
 			}
 		}
+	}
+	if steps[0].N == 0 {
+		return nil
 	}
 	return steps
 }
@@ -372,9 +385,9 @@ func (h *hubPages) provinceLine(v *localui.Visit, period string, row submissions
 		return l
 	}
 	l.Partial = row.Coverage == coverage.Partial
-	l.Notes = slices.Insert(l.Notes, 0, v.Text("due.communes", "signed", v.Num(row.Signed), "closed", v.Num(c.Closed), "all", v.Num(c.Total())))
+	l.Notes = slices.Insert(l.Notes, 0, v.Text("due.communes", "signed", v.Num(row.Signed), "closed", v.Num(c.Reported()), "all", v.Num(c.Total())))
 	if slices.ContainsFunc(row.Outstanding, func(o submissions.Outstanding) bool { return o.Period == period && o.Need == submissions.NeedUnknown }) {
-		l.Notes[0] = v.Text("due.communes_complete", "x", v.Num(c.Closed), "y", v.Num(c.Total()))
+		l.Notes[0] = v.Text("due.communes_complete", "x", v.Num(c.Reported()), "y", v.Num(c.Total()))
 	}
 	l.EditionUnknown = row.EditionUnknown
 	if row.EditionDue {

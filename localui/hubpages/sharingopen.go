@@ -12,6 +12,7 @@ import (
 	"tramxa/localui"
 	"tramxa/localui/sharesite"
 	"tramxa/replication/province/agency"
+	"tramxa/replication/province/editions"
 	"tramxa/replication/province/opendata"
 	"tramxa/replication/province/submissions"
 )
@@ -21,6 +22,8 @@ type openDataBody struct {
 	Year       string               // the chosen period
 	Periods    []localui.OptionView // those that have ended and are not published; nil at the nation
 	Incomplete bool
+	Due        []localui.Link // signed periods whose figures have changed
+	Reissued   map[string]int // the latest edition of each period that was published from an earlier one
 }
 
 // A publisher publishes the open data of a province or of the nation.
@@ -78,7 +81,27 @@ func (h *hubPages) openDataShow(w http.ResponseWriter, r *http.Request, v *local
 			return slices.ContainsFunc(list, func(e opendata.Edition) bool { return e.Key() == o.Value })
 		})
 	}
+	if err == nil {
+		err = h.addOutdated(r.Context(), v.Localizer, &b)
+	}
 	return h.showSharing(w, r, v, "sharing-open", "open.title", b, cmp.Or(err, wrong))
+}
+
+// addOutdated sets b.Due for this year and the last, and b.Reissued.
+func (h *hubPages) addOutdated(ctx context.Context, w localui.Localizer, b *openDataBody) (err error) {
+	b.Reissued = make(map[string]int)
+	for _, e := range b.Editions {
+		signed, err := editions.Office{Store: h.store}.Of(e.Months())
+		if err != nil {
+			return err
+		}
+		if e.Signed != 0 && len(signed) > e.Signed {
+			b.Reissued[e.Key()] = len(signed)
+		}
+	}
+	now := h.currentMonth()
+	b.Due, err = h.dueEditions(ctx, w, report.Months{From: report.YearOf(now).From - 12, To: now}, report.Months{})
+	return err
 }
 
 func (h *hubPages) openDataPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
