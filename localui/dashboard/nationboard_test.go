@@ -77,7 +77,7 @@ func TestNationsBoardAgreesWithItsSum(t *testing.T) {
 	check(whole, "0/1", "Tỉnh đã ký lần 1", "chưa đủ số liệu", "!Chốt, chưa ký", "!Tỉnh chưa ký")
 
 	sign()
-	check(whole, "1/1", "Tỉnh đã ký lần 2", "!chưa đủ số liệu", "!Chốt, chưa ký")
+	check(whole, "1/1", "Tỉnh đã ký lần 2", "!chưa đủ số liệu", "!Chốt, chưa ký", "Trong 2 xã, phường: 2 đủ số liệu", `!<progress value="0"`)
 	check(submissions.Province{Communes: 2, Reason: submissions.Unavailable}, "1/1", "Tỉnh đã ký lần 2", "!không nằm trong tổng", "!Chưa tham gia")
 	check(submissions.Province{Communes: 135}, "0/1", "chưa đủ số liệu", "133 xã, phường chưa có số liệu")
 
@@ -86,4 +86,25 @@ func TestNationsBoardAgreesWithItsSum(t *testing.T) {
 	for _, period := range []string{"2020-01", "2025-12", "2026-04", "2026-Q1", "2026-Q2", "2026"} {
 		o.get(t, "/?ky="+period, "0/1 tỉnh, thành phố đủ số liệu")
 	}
+}
+
+func TestNationDoesNotRankAPilot(t *testing.T) {
+	march := population.MonthPeriod(2026, 3)
+	sent := make(summaries)
+	var w *provincetest.Fixture
+	for code, persons := range map[string]int{"01": 30, "52": 20, "66": 10} {
+		w = provincetest.Empty(t, 4, march)
+		for c := range uint32(4) {
+			if c == 0 || code != "01" {
+				w.Join(99001+c, march.First(), persons).Close(march)
+			}
+		}
+		w.SetDay(march.Next().First())
+		sent[code] = summariesOf(t, w, code)
+	}
+	provinces := []submissions.Province{{Code: "01", Name: "Hà Nội"}, {Code: "52", Name: "Gia Lai"}, {Code: "66", Name: "Đắk Lắk"}}
+	archive := submissions.NewArchive(sent, w.Now)
+	o := newTier(t, w, coverage.Nation, "Cục Dân số", func() []submissions.Scope { return archive.Scopes(provinces, nil) })
+	ranking := markup.ReplaceAllString(o.get(t, "/thong-ke/xep-hang?chi-so=population&ky=2026-03"), " ")
+	holds(t, strings.Join(strings.Fields(ranking), " "), "Gia Lai 1 80", "Đắk Lắk 2 40", "– 30")
 }

@@ -67,6 +67,8 @@ type Data struct {
 	Plan func(year int) ([]Target, error)
 	// PartMissing, if set, returns the communes that have absorbed one without a book in m.
 	PartMissing func(m report.Months) (codes []string, err error)
+	// Pilots returns the provinces or regions that have books in under half of their communes in m. The nation sets it.
+	Pilots func(m report.Months) (codes []string, err error)
 	// Concerns, if set, returns what else needs attention in the subdivision code, or in the whole region,
 	// on a page about the months m.
 	Concerns func(code string, m report.Months) ([]Concern, error)

@@ -1,6 +1,7 @@
 package dashboard
 
 import (
+	"cmp"
 	"slices"
 
 	"tramxa/appliance/reporting/coverage"
@@ -22,12 +23,26 @@ func (v *view) rankable(i indicator.Indicator, p indicator.Place, f indicator.Fi
 	if !v.land.Level.OfProvinces() {
 		return f.Known && !f.Partial && v.cover.ByCommune[p.Code] != coverage.Partial && !(i.PerYear && v.lessThanAMonth(p))
 	}
+	if v.isPilot(p) {
+		return false
+	}
 	s := v.sum(p, v.months)
 	e := s.Extent
 	if i.PerYear {
 		return f.Known && 10*(e.Late+s.Unclosed) <= e.Books
 	}
 	return i.Comparable(f) && 10*(e.Late+e.Silent+e.WithGaps) <= e.Books
+}
+
+// isPilot reports whether p is among Data.Pilots in the selected months. Without paper reports, its population is
+// unknown, so its communes stand in for it.
+func (v *view) isPilot(p indicator.Place) bool {
+	if v.pilots == nil && v.land.Pilots != nil {
+		codes, err := v.land.Pilots(v.months)
+		v.pilots = append([]string{}, codes...)
+		v.err = cmp.Or(v.err, err)
+	}
+	return slices.Contains(v.pilots, p.Code)
 }
 
 // lessThanAMonth reports whether a commune's only closed month is one that began before its book opened.

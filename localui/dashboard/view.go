@@ -41,6 +41,7 @@ type view struct {
 	sums     map[sumKey]*indicator.Sum
 	reports  map[report.Months]map[string]*report.Report
 	rates    *rates.Territory
+	pilots   []string // nil until isPilot has read them
 	plan     []Target // of the year in which the selected months end
 	rule     disclosure.Rule
 	err      error // of reading more data for a page

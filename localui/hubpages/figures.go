@@ -33,7 +33,7 @@ func DashboardData(l *movers.Matcher, s figures.Snapshot) dashboard.Data {
 
 func snapshotData(s figures.Snapshot) dashboard.Data {
 	return dashboard.Data{Region: s.Region, Shapes: s.Shapes, BorderChanges: s.BorderChanges, Coverage: s.Cover, Reports: s.Reports,
-		OwnTotal: s.OwnTotal, PartMissing: s.PartMissing, Registers: s.Registers, Plan: targetsOf(s.Plan)}
+		OwnTotal: s.OwnTotal, PartMissing: s.PartMissing, Pilots: s.Pilots, Registers: s.Registers, Plan: targetsOf(s.Plan)}
 }
 
 // DashboardData returns what the statistics pages and the yearbook show of a scope, whose totals are in s.

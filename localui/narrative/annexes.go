@@ -94,7 +94,7 @@ func (p *period) ratesTable() []document.Block {
 			switch f := p.rates.Of(indicatorOf(item), l.Code, p.query.Months); {
 			case !f.Known || f.Minor:
 				cells = append(cells, "–")
-			case f.Partial || f.Small || isPilot(l):
+			case f.Partial || f.Small || l.Communes.IsPilot():
 				cells = append(cells, "*"+digits(item, f.Value))
 			default:
 				cells = append(cells, digits(item, f.Value))

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"tramxa/localui/rates"
-	"tramxa/replication/province/submissions"
 	"tramxa/replication/province/yearplan"
 )
 
@@ -64,7 +63,7 @@ func (p *period) judge() {
 func (p *period) judgeable(item yearplan.Item) (list []standing) {
 	i := indicatorOf(item)
 	for _, l := range p.known {
-		if l.Doubted || isPilot(l) { // a doubted book may hold only one hamlet
+		if l.Doubted || l.Communes.IsPilot() { // a doubted book may hold only one hamlet
 			continue
 		}
 		f := p.rates.Of(i, l.Code, p.query.Months)
@@ -75,9 +74,6 @@ func (p *period) judgeable(item yearplan.Item) (list []standing) {
 	}
 	return list
 }
-
-// isPilot reports whether l is a province or region that has figures from under half of its communes.
-func isPilot(l submissions.Line) bool { return 2*l.Communes.WithFigures() < l.Communes.Total() }
 
 // isCumulative reports whether a rate grows with the number of months that it covers.
 func isCumulative(item yearplan.Item) bool { return item.Code == "elderly_check" }

@@ -73,6 +73,9 @@ func (c Counts) Reported() int { return c.Closed + c.PaperComplete }
 // WithFigures returns the number of parts that have a book or a paper report.
 func (c Counts) WithFigures() int { return c.Joined() + c.PaperOnly }
 
+// IsPilot reports whether under half of the communes have figures.
+func (c Counts) IsPilot() bool { return 2*c.WithFigures() < c.Total() }
+
 // PaperSenders returns how many provinces and other communes are on paper, such as "32 tỉnh, thành phố và 5 xã, phường".
 func (c Counts) PaperSenders() string {
 	var list []string

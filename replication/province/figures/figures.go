@@ -55,6 +55,8 @@ type Snapshot struct {
 	OwnTotal func(m report.Months) (*report.Report, error)
 	// PartMissing returns the communes that have absorbed one without a register in m.
 	PartMissing func(m report.Months) (codes []string, err error)
+	// Pilots returns the provinces or regions that have books in under half of their communes in m.
+	Pilots func(m report.Months) (codes []string, err error)
 	// Registers returns the books of one commune, or of all if code is "".
 	Registers func(code string) ([]demography.Book, error)
 	Plan      func(year int) (yearplan.Plan, error)
@@ -72,15 +74,19 @@ func Read(ctx context.Context, s submissions.Source, today, day population.Date,
 		land := Snapshot{Cover: func(m report.Months, code string) (report.Cover, error) {
 			return submissions.Coverage(v, communes, m, strings.Fields(code)...)
 		}}
-		land.PartMissing = func(m report.Months) (codes []string, err error) {
-			list, err := submissions.ListCoverage(v, communes, m)
-			for _, c := range list {
-				if c.PartMissing {
-					codes = append(codes, c.Code)
+		codesWhere := func(is func(submissions.CommuneCoverage) bool) func(report.Months) ([]string, error) {
+			return func(m report.Months) (codes []string, err error) {
+				list, err := submissions.ListCoverage(v, communes, m)
+				for _, c := range list {
+					if is(c) {
+						codes = append(codes, c.Code)
+					}
 				}
+				return codes, err
 			}
-			return codes, err
 		}
+		land.PartMissing = codesWhere(func(c submissions.CommuneCoverage) bool { return c.PartMissing })
+		land.Pilots = codesWhere(func(c submissions.CommuneCoverage) bool { return c.Communes.IsPilot() })
 		land.Borders = communes.Day
 		if land.Region, err = v.Totals(ctx, communes, today); err != nil {
 			return err
