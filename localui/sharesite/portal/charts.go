@@ -217,6 +217,7 @@ func (b *builder) mapPanel(places []*place, m measure) (*Panel, error) {
 	if drawn.undrawn > 0 {
 		p.Note = b.Text("portal.undrawn", "n", drawn.undrawn)
 	}
+	p.Note = strings.TrimSpace(p.Note + " " + b.booksOnly(b.year, m))
 	return p, nil
 }
 

@@ -72,6 +72,9 @@ type measure struct {
 	of         func(*place) figure
 }
 
+// needsAges reports whether m is computed from the age groups.
+func (m measure) needsAges() bool { return m.id == children.id || m.id == elderly.id }
+
 func total(label string) func(*place) figure {
 	i := slices.Index(totalLabels[:], label)
 	return func(p *place) figure { return p.totals[i] }

@@ -5,6 +5,7 @@ import (
 	"html/template"
 	"net/url"
 	"slices"
+	"strings"
 
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
@@ -239,8 +240,8 @@ func (b *builder) summary(f *file, measures ...measure) *Summary {
 		case v.status == hidden:
 			t.Unit, t.Note = "", b.Text("portal.hidden")
 		case v.status == missing:
-			t.Unit, t.Note = "", b.Text("portal.missing")
-		case (m.id == children.id || m.id == elderly.id) && b.ageCoverage(f, here) != "":
+			t.Unit, t.Note = "", cmp.Or(b.booksOnly(f, m), b.Text("portal.missing"))
+		case m.needsAges() && b.ageCoverage(f, here) != "":
 			t.Note = b.ageCoverage(f, here)
 		case m.id == sexRatio.id && b.sexCoverage(f, here) != "":
 			t.Note = b.sexCoverage(f, here)
@@ -252,6 +253,15 @@ func (b *builder) summary(f *file, measures ...measure) *Summary {
 		s.Tiles = append(s.Tiles, t)
 	}
 	return s
+}
+
+// booksOnly explains why m is missing for places on paper, or returns "". The yearly form counts the elderly, but
+// not in the files' five-year groups.
+func (b *builder) booksOnly(f *file, m measure) string {
+	if f.Paper == 0 || !m.needsAges() {
+		return ""
+	}
+	return b.Text("portal.books_only")
 }
 
 // ageCoverage says how much of a place's population its age groups cover, if paper reports supply the rest.
@@ -321,6 +331,7 @@ func (b *builder) table(titleKey string, places []*place) Panel {
 	if absent := b.year.Communes - len(places); absent > 0 && places[0].level == "commune" {
 		p.Note = b.Text("portal.absent", "n", absent)
 	}
+	p.Note = strings.TrimSpace(p.Note + " " + b.booksOnly(b.year, elderly))
 	return p
 }
 

@@ -229,6 +229,23 @@ func TestSexRatioStatesItsCoverage(t *testing.T) {
 	}
 }
 
+func TestAgesOfAYearOnPaper(t *testing.T) {
+	for paper, want := range []string{"chưa có số liệu", "Số theo tuổi chỉ tính từ sổ điện tử, không tính báo cáo giấy."} {
+		f := newFixture(t)
+		f.paper = paper
+		f.publish("2025", yearHeader+"2025,province,99,Thử,false,population,all,all,3400,exact\n")
+		notes := make(map[string]string)
+		for _, tile := range f.mustPage("", "").Year.Tiles {
+			notes[tile.Name] = tile.Note
+		}
+		for name, want := range map[string]string{"Từ 60 tuổi": want, "Dưới 15 tuổi": want, "Số hộ": "chưa có số liệu"} {
+			if got := notes[name]; got != want {
+				t.Errorf("%d communes on paper, %s: got %q, want %q", paper, name, got, want)
+			}
+		}
+	}
+}
+
 func TestPlaces(t *testing.T) {
 	f := newFixture(t)
 	if _, err := f.page("", ""); !errors.Is(err, opendata.ErrUnpublished) {
