@@ -109,11 +109,12 @@ func (p *period) laggards(item yearplan.Item, whole float64) string {
 
 const highestIs = "Cao nhất là "
 
-// highest names the province or region with the highest value of a ceiling, among those with enough cases. A commune
-// has too few births for that.
+// highest names the part with the highest value of a ceiling, and says whether chance can explain it. A province with
+// few cases is left out. A commune is not, because nearly every commune has few.
 func (p *period) highest(item yearplan.Item) string {
-	list := slices.DeleteFunc(slices.Clone(p.standings[item.Code]), func(s standing) bool { return s.Small })
-	if !isCeiling(item) || !p.sum.Cover.States.Level.OfProvinces() || len(list) < 2 {
+	ofProvinces := p.sum.Cover.States.Level.OfProvinces()
+	list := slices.DeleteFunc(slices.Clone(p.standings[item.Code]), func(s standing) bool { return s.Small && ofProvinces })
+	if !isCeiling(item) || len(list) < 2 {
 		return ""
 	}
 	top := slices.MaxFunc(list, func(a, b standing) int { return cmp.Compare(a.Value, b.Value) })
@@ -127,8 +128,14 @@ func (p *period) highest(item yearplan.Item) string {
 		return ""
 	}
 	text := highestIs + strings.Join(leaders, ", ") + " (" + amount(item, top.Value) + ")"
+	if len(list) < len(p.known) { // one of the others may be higher
+		text += fmt.Sprintf(" trong %d %s so sánh được", len(list), p.parts)
+	}
 	if top.side != rates.Above {
 		text += ", nhưng chênh lệch với mức chung có thể do ngẫu nhiên"
+	}
+	if !slices.ContainsFunc(p.standings[item.Code], func(s standing) bool { return s.side == rates.Above }) {
+		text += "; chưa thể kết luận nơi nào cao hơn mức chung"
 	}
 	return text + "."
 }

@@ -90,7 +90,28 @@ func TestWorseCommuneIsNamed(t *testing.T) {
 			totals["births"], totals["births_male"], totals["births_female"], totals[newbornsScreened] = 400, 260, 140, 240
 		}
 	})
-	documenttest.Holds(t, text, "Thấp hơn rõ rệt so với mức chung: Xã Thử 7 (45,0%).", "Cao hơn rõ rệt so với mức chung: Xã Thử 8 (185,7 trai/100 gái).")
+	documenttest.Holds(t, text, "Thấp hơn rõ rệt so với mức chung: Xã Thử 7 (45,0%).", "Cao nhất là Xã Thử 8 (185,7 trai/100 gái)", ", cao hơn rõ rệt so với mức chung.")
+}
+
+// Of 135 communes, one has 147 of the 25,717 boys and 78 of the 23,572 girls. Fisher's test gives 4.3e-5 for so many boys.
+// That is above 2.5% ÷ 1,080 = 2.3e-5, the limit for eight indicators.
+func TestHighestCommuneMayBeChance(t *testing.T) {
+	w := provincetest.Empty(t, 135, year.To.Next())
+	w.Today = year.To.Next().First()
+	rng := rand.New(rand.NewPCG(1, 91))
+	var edits []docstore.Edit
+	for n := range 135 {
+		boys, girls := (25717-147+n)/134, (23572-78+n)/134
+		if n == 134 {
+			boys, girls = 147, 78
+		}
+		totals := yearOfChance(rng, 24000)
+		totals["births"], totals["births_male"], totals["births_female"] = boys+girls, boys, girls
+		edits = append(edits, paper.Report{Commune: fmt.Sprint(99001 + n), From: year.From, To: year.To, Layout: "03-DSX/2026", Totals: totals}.Edit())
+	}
+	must(t, docstore.Write(t.Context(), w.Hub, edits...))
+	documenttest.Holds(t, textOf(t, w, year), "25.717 trẻ nam; 23.572 trẻ nữ",
+		"Cao nhất là Xã Thử 135 (188,5 trai/100 gái), nhưng chênh lệch với mức chung có thể do ngẫu nhiên; chưa thể kết luận nơi nào cao hơn mức chung.")
 }
 
 func TestPilotDoesNotStandForItsProvince(t *testing.T) {

@@ -44,17 +44,29 @@ func TestNationOnPaper(t *testing.T) {
 				paper.Report{Commune: p.Code, From: q.From - 12, To: q.To - 12, Layout: "02-DSX/2026", Totals: map[string]int{"end": 2_000_000, "births": 7000}}.Edit())
 		}
 	}
-	must(t, docstore.Write(t.Context(), documents, edits...))
 	archive := submissions.NewArchive(noHubs{}, func() time.Time { return now })
 	archive.Documents = documents
-	d, err := Period(t.Context(), archive.Nation("", provinces), submissions.Query{Months: half, Editions: true}, "Cục Dân số", population.DateOf(now))
-	must(t, err)
-	var file strings.Builder
-	must(t, d.WriteDOCX(&file))
-	documenttest.Holds(t, documenttest.Text(t, file.String()),
+	draftAfter := func(edits ...docstore.Edit) string {
+		must(t, docstore.Write(t.Context(), documents, edits...))
+		d, err := Period(t.Context(), archive.Nation("", provinces), submissions.Query{Months: half, Editions: true}, "Cục Dân số", population.DateOf(now))
+		must(t, err)
+		var file strings.Builder
+		must(t, d.WriteDOCX(&file))
+		return documenttest.Text(t, file.String())
+	}
+	documenttest.Holds(t, draftAfter(edits...),
 		"Số trẻ sinh là 428.400 trẻ; giảm 47.600 trẻ (10,0%) so với cùng kỳ năm trước.",
 		"Tỷ suất sinh thô là 12,7‰ (tính trên 34 tỉnh, thành phố; quy ra một năm); giảm 1,4 điểm phần nghìn", // 6.3 and 7 per thousand in 181 days
 		"Cao nhất là Tỉnh Thử 7 (121,1 trai/100 gái), cao hơn rõ rệt so với mức chung.", "!Cao hơn rõ rệt",
 		"Tỷ lệ sàng lọc sơ sinh là 70,0%; chưa đạt mục tiêu",
 		"Tỉnh Thử 7 | 12,7 | 121,1 | – | – | 70,0 |")
+
+	// The ninth province's screenings turn out to be blank in the first quarter, and its births in the second.
+	first := report.QuarterOf(half.From)
+	form := func(q report.Months, totals map[string]int) docstore.Edit {
+		return paper.Report{Commune: "09", From: q.From, To: q.To, Layout: "02-DSX/2026", Totals: totals}.Edit()
+	}
+	text := draftAfter(form(first, map[string]int{"end": 2_000_000, "births": 6300}), form(first.Step(1), map[string]int{"end": 2_000_000, newbornsScreened: 4410}))
+	documenttest.Holds(t, text, "sơ sinh là 70,0% (tính trên 33 tỉnh, thành phố; không gồm Tỉnh Thử 9 vì chưa đủ số liệu)",
+		"ít nhất 295.470 trẻ được sàng lọc sơ sinh đủ 5 bệnh (chưa đủ: 1/34 tỉnh, thành phố; đã gồm phần có số liệu của Tỉnh Thử 9)") // 67 × 4,410
 }

@@ -76,7 +76,8 @@ func textOf(t *testing.T, w *provincetest.Fixture, m report.Months, communes ...
 func TestYearOfABookWithoutMethods(t *testing.T) {
 	w := twentyCouples(t)
 	documenttest.Holds(t, textOf(t, w, year), "1. Mức sinh\n- Tổng tỷ suất sinh là 3,00 con/phụ nữ", "Số trẻ sinh là 12 trẻ.", "20 hộ",
-		"số cặp vợ chồng chưa dùng biện pháp tránh thai.", "!20 cặp", "chưa sử dụng BPTT tính đến cuối năm | cặp | –", "!có ít nhất", "!tối thiểu", "Chưa có kế hoạch năm 2026")
+		"số cặp vợ chồng chưa dùng biện pháp tránh thai.", "!20 cặp", "chưa sử dụng BPTT tính đến cuối năm | cặp | –", "!có ít nhất", "!tối thiểu",
+		"Chưa có kế hoạch năm 2026 để so sánh: nhập ở Báo cáo → Kế hoạch năm,")
 
 	must(t, yearplan.Set(t.Context(), w.Hub, staff.AtConsole, 2026, map[string]string{"births": "15", "fertility": "2", "modern_method": "70"}))
 	documenttest.Holds(t, textOf(t, w, year), "12 trẻ; bằng 80,0% kế hoạch năm (15 trẻ).", "bằng 150,0% kế hoạch năm (2 con/phụ nữ)",
@@ -97,7 +98,7 @@ func TestYearWithCommunesOnPaper(t *testing.T) {
 	must(t, yearplan.Set(t.Context(), w.Hub, staff.AtConsole, 2026, map[string]string{"births": "100"}))
 	documenttest.Holds(t, textOf(t, w, year), "có 3/3 xã, phường đủ số liệu; tổng số đã gồm 2 xã, phường báo cáo giấy.", "!tạm tính", "!chưa tham gia",
 		"Số trẻ sinh là 50 trẻ; tăng 6 trẻ (25,0%) so với cùng kỳ năm trước ở 1 xã, phường so sánh được (30 trẻ so với 24 trẻ); bằng 50,0% kế hoạch năm",
-		"Dân số là 3.052 người.", "Số người chết là 9 người (số liệu của 2 xã, phường).", "2 xã, phường để trống một số chỉ tiêu",
+		"Dân số là 3.052 người.", "Số người chết là ít nhất 9 người (chưa đủ: 1/3 xã, phường).", "2 xã, phường để trống một số chỉ tiêu",
 		"!Tổng tỷ suất sinh là", "(52 người, chưa đại diện cho số chung), tổng tỷ suất sinh là 3,00 con/phụ nữ (ít trường hợp).",
 		"Tỷ suất sinh thô là 16,4‰ (tính trên 3 xã, phường)", // 50 ÷ (46 + 2,000 + 1,000)
 
@@ -122,7 +123,7 @@ func TestQuarterOnPaper(t *testing.T) {
 	documenttest.Holds(t, textOf(t, w, quarter),
 		"thứ ba trở lên là 24,6% (tính trên 3 xã, phường). Cao hơn rõ rệt so với mức chung: Xã Giấy 1 (45,0%).", // 50 ÷ 203
 		"sàng lọc sơ sinh là 62,0% (tính trên 2 xã, phường", "Thấp hơn rõ rệt so với mức chung: Xã Giấy 1 (20,0%).",
-		"tính từ đầu năm là 306 trẻ, bằng 30,6% kế hoạch năm (1.000 trẻ), nhưng số liệu từ đầu năm còn thiếu.")
+		"tính từ đầu năm là ít nhất 306 trẻ, bằng ít nhất 30,6% kế hoạch năm (1.000 trẻ), nhưng số liệu từ đầu năm còn thiếu.")
 }
 
 // The book has 6 boys, 6 girls, 52 persons, no elderly and no record of methods. Giấy 2 gives no numerators.
@@ -139,28 +140,23 @@ func TestRatiosIncludePaper(t *testing.T) {
 		must(t, docstore.Write(t.Context(), w.Hub, paper.Report{Commune: code, From: year.From, To: year.To, Layout: "03-DSX/2026", Totals: totals}.Edit()))
 	}
 	must(t, yearplan.Set(t.Context(), w.Hub, staff.AtConsole, 2026, map[string]string{"sex_ratio_at_birth": "110"}))
-	documenttest.Holds(t, textOf(t, w, year), "khi sinh là 110,4 trai/100 gái", "cao hơn giới hạn, bằng 100,4% kế hoạch", "552 trẻ nam; 500 trẻ nữ.",
-		"Tỷ lệ người cao tuổi là 12,0% (tính trên 2 xã, phường)", "hiện đại là 70,0% (tính trên 1 xã, phường)", "!(số liệu của 2 xã")
+	documenttest.Holds(t, textOf(t, w, year), "khi sinh là 110,4 trai/100 gái", "cao hơn giới hạn, bằng 100,4% kế hoạch",
+		"ít nhất 552 trẻ nam (chưa đủ: 1/3 xã, phường); ít nhất 500 trẻ nữ",
+		"Tỷ lệ người cao tuổi là 12,0% (tính trên 2 xã, phường)", "hiện đại là 70,0% (tính trên 1 xã, phường)", "ít nhất 6.000 người từ 60 tuổi trở lên (chưa đủ: 1/3 xã, phường)")
 	documenttest.Holds(t, textOf(t, w, year, "99002"), "khi sinh là 110,5 trai/100 gái; chưa đạt mục tiêu")
 }
 
-// The book has 52 persons, 12 births and no elderly. Only the first form on paper counts the elderly.
-func TestRowWithLargeGapHasRemark(t *testing.T) {
-	for name, lacking := range map[string][]map[string]int{
-		"half of the communes": {{"births": 0, "end": 5}, {"births": 0, "end": 5}},
-		"many persons":         {{"births": 0, "end": 90000}},
-		"many births":          {{"births": 900}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			w := twentyCouples(t)
-			for n, totals := range append([]map[string]int{{"births": 8, "end": 500, "stock(age 60-)": 25}}, lacking...) {
-				code := fmt.Sprint(99002 + n)
-				must(t, w.Hub.AddUnits(t.Context(), []fsm.UnitRow{{Code: code, Kind: "xa", Name: fmt.Sprint("Giấy ", n), Province: synthetic.ProvinceCode}}))
-				must(t, docstore.Write(t.Context(), w.Hub, paper.Report{Commune: code, From: year.From, To: year.To, Layout: "03-DSX/2026", Totals: totals}.Edit()))
-			}
-			documenttest.Holds(t, textOf(t, w, year), "25 người từ 60 tuổi trở lên (số liệu của 2 xã, phường")
-		})
+// Of four communes, three have sent the year's form without the new IUDs, and November's with 5. The last has sent nothing.
+func TestRowOfOneMonthIsALowerBound(t *testing.T) {
+	w := provincetest.Empty(t, 4, year.To.Next())
+	w.Today = year.To.Next().First()
+	for _, code := range []string{"99001", "99002", "99003"} {
+		enterYear(t, w, code, 390)
+		enterForm(t, w, code, "2026-11", map[string]int{"births": 30, "persons(contraception_started, method 1, how 1-2)": 5})
 	}
+	must(t, yearplan.Set(t.Context(), w.Hub, staff.AtConsole, 2026, map[string]string{"new_coils": "200"}))
+	documenttest.Holds(t, textOf(t, w, year), "- 3 xã, phường để trống một số chỉ tiêu", "Số trẻ sinh là 1.170 trẻ.",
+		"mới đặt vòng là ít nhất 15 người (chưa đủ: 4/4 xã, phường); bằng ít nhất 7,5% kế hoạch năm (200 người).")
 }
 
 // The signed year has 6 boys and 6 girls. One boy then turns out to be a girl.

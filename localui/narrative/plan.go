@@ -42,14 +42,14 @@ func (p *period) readPlan(ctx context.Context) error {
 }
 
 // planShare compares reached, an item's value since January, with its target. value is that of the period.
-// It returns "" if there is no target.
-func (p *period) planShare(item yearplan.Item, value, reached float64) string {
+// prefix is the result of bound for reached. planShare returns "" if there is no target.
+func (p *period) planShare(item yearplan.Item, value, reached float64, prefix string) string {
 	target := p.plan.Targets[item.Code]
 	if target == 0 {
 		return ""
 	}
 	reached = round(item, reached) // readers check the share against the printed numbers
-	share, verdict := reports.Decimal(100*reached/target)+"%", ""
+	share, verdict := prefix+reports.Decimal(100*reached/target)+"%", ""
 	if isCeiling(item) {
 		// Above 100% would otherwise read as a success.
 		verdict = "trong giới hạn, "
@@ -59,7 +59,7 @@ func (p *period) planShare(item yearplan.Item, value, reached float64) string {
 	}
 	text := fmt.Sprintf("%sbằng %s kế hoạch năm (%s)", verdict, share, targetText(item, target))
 	if reached != round(item, value) {
-		return "tính từ đầu năm là " + amount(item, reached) + ", " + text
+		return "tính từ đầu năm là " + prefix + amount(item, reached) + ", " + text
 	}
 	return text
 }

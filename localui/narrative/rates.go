@@ -67,7 +67,7 @@ func (p *period) rate(item yearplan.Item) string {
 	clauses := []string{item.Name.Vi + " là " + amount(item, f.Value) + p.rateRemark(item, f), p.rateChange(item, f)}
 	if p.plan.Targets[item.Code] > 0 {
 		if reached := p.rates.Of(indicatorOf(item), "", p.yearToDate()); reached.Known && !reached.Minor {
-			clauses = append(clauses, p.planShare(item, f.Value, reached.Value))
+			clauses = append(clauses, p.planShare(item, f.Value, reached.Value, ""))
 		}
 	}
 	if !f.ExceedsBooks || 2*f.Parts >= f.Reporting {
@@ -105,6 +105,9 @@ func (p *period) rateRemark(item yearplan.Item, f rates.Figure) string {
 	case f.Parts > 0 && len(p.sum.Lines) > 1 && (i.PerYear || f.ExceedsBooks && f.Parts < f.Reporting):
 		remarks = append(remarks, "tính trên "+num(f.Parts)+" "+p.parts)
 	}
+	if p.sum.Cover.States.Level.OfProvinces() && f.ExceedsBooks && f.Parts > 0 && f.Parts < f.Reporting {
+		remarks = append(remarks, p.provincesOf(i))
+	}
 	if f.LacksMonths && (i.PerYear || f.ExceedsBooks) {
 		remarks = append(remarks, "chỉ tính những tháng đã chốt sổ hoặc đã báo cáo")
 	}
@@ -121,6 +124,22 @@ func (p *period) rateRemark(item yearplan.Item, f rates.Figure) string {
 		remarks = append(remarks, "ít trường hợp, chỉ để tham khảo")
 	}
 	return parenthesis(remarks)
+}
+
+// provincesOf names the provinces that have a report and are left out of i, or the others if they are fewer.
+func (p *period) provincesOf(i indicator.Indicator) string {
+	var in, out []string
+	for _, l := range p.known {
+		if p.rates.Of(i, l.Code, p.query.Months).Parts > 0 {
+			in = append(in, l.Title())
+		} else {
+			out = append(out, l.Title())
+		}
+	}
+	if len(in) < len(out) {
+		return "chỉ gồm " + strings.Join(in, ", ")
+	}
+	return "không gồm " + strings.Join(out, ", ") + " vì chưa đủ số liệu"
 }
 
 // goalClause compares f with the national goal. It returns "" if the item has none.

@@ -90,8 +90,12 @@ func (p *period) results() {
 				checks.quotes = append(checks.quotes, q)
 			}
 		}
-		for _, para := range append([]paragraph{checks}, s.paragraphs...) {
-			text, lacking := p.quote(para)
+		for n, para := range append([]paragraph{checks}, s.paragraphs...) {
+			said := "" // the checks always state their gap, because their shares may cover other places
+			if n > 0 {
+				said = p.gap(p.row("births")) // a gap of all rows would fill the paragraphs
+			}
+			text, lacking := p.quote(para, said)
 			sentences, unknown = append(sentences, text), append(unknown, lacking...)
 		}
 		p.say(append(sentences, sentence("chưa đủ số liệu về ", unknown))...)
@@ -110,15 +114,15 @@ func (p *period) mainFigure(item yearplan.Item) string {
 	return p.rate(item)
 }
 
-// quote returns the sentences on the known rows of para, and the names of the unknown ones.
-func (p *period) quote(para paragraph) (text string, unknown []string) {
+// quote returns the sentences on the known rows of para, and the names of the unknown ones. said is as for rowRemark.
+func (p *period) quote(para paragraph, said string) (text string, unknown []string) {
 	var some, none []string
 	for _, q := range para.quotes {
-		switch row := p.known.row(q.id); {
+		switch row := p.row(q.id); {
 		case p.known.isQuotable(row) && row.Value == 0:
-			none = append(none, q.noun+p.rowRemark(row))
+			none = append(none, q.noun+p.rowRemark(row, said))
 		case p.known.isQuotable(row):
-			some = append(some, num(row.Value)+" "+q.noun+p.rowRemark(row))
+			some = append(some, bound(row)+num(row.Value)+" "+q.noun+p.rowRemark(row, said))
 		case p.hasRow(q.id):
 			unknown = append(unknown, "số "+q.noun)
 		}

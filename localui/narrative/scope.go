@@ -11,7 +11,7 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-// scope says once which places the figures cover, so that the other sections need not qualify each number.
+// scope says once which places the figures cover, so that the other sections need not name them for each number.
 func (p *period) scope() {
 	c := p.sum.Cover
 	p.add(document.Part("Phạm vi số liệu"))
@@ -41,7 +41,7 @@ func (p *period) scope() {
 	name(doubted, "chưa đủ số liệu vì dân số trong sổ khác xa báo cáo giấy, đang chờ chọn sổ hay giấy")
 	name(partial, "còn thiếu một phần số liệu, chỉ tính phần đã có")
 	if n := len(blanks); n > 0 {
-		text := fmt.Sprintf("- %d %s để trống một số chỉ tiêu, nên không nằm trong tổng của chỉ tiêu đó (dấu * ở Phụ lục I)", n, p.parts)
+		text := fmt.Sprintf("- %d %s để trống một số chỉ tiêu trong cả kỳ hoặc một phần kỳ, nên tổng của chỉ tiêu đó chưa đủ (dấu * ở Phụ lục I)", n, p.parts)
 		if n <= maxNames {
 			text += ": " + strings.Join(blanks, ", ")
 		}
@@ -70,7 +70,7 @@ func (p *period) scope() {
 	}
 	p.say(notes...)
 	if p.plan.Year != 0 && len(p.plan.Targets) == 0 {
-		p.add(document.Prompt(fmt.Sprintf("Chưa có kế hoạch năm %d để so sánh: nhập ở trang Tổng hợp, nút Kế hoạch năm, rồi tải lại báo cáo", p.plan.Year)))
+		p.add(document.Prompt(fmt.Sprintf("Chưa có kế hoạch năm %d để so sánh: nhập ở Báo cáo → Kế hoạch năm, rồi tải lại báo cáo", p.plan.Year)))
 	}
 }
 
@@ -79,11 +79,12 @@ func (p *period) isPartial(l submissions.Line) bool {
 	return !l.Reported && p.sum.Cover.ByCommune[l.Code] != coverage.Open
 }
 
-// leavesBlanks reports whether a line lacks a row that another line has.
+// leavesBlanks reports whether a line lacks all or some months of a row that the sum has.
 func (p *period) leavesBlanks(l submissions.Line) bool {
+	hasAllMonths := l.Reported || !p.lacks(l, "births")
 	return slices.ContainsFunc(l.Report.Rows, func(r report.Row) bool {
 		_, known := p.sum.Total(r.ID)
-		return !r.Heading && r.Blank && known
+		return !r.Heading && known && (r.Blank || hasAllMonths && p.lacks(l, r.ID))
 	})
 }
 

@@ -3,6 +3,7 @@ package narrative
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui/reports"
@@ -38,7 +39,7 @@ func (list lines) row(id string) report.Row {
 }
 
 // isKnown reports whether anything is known of row, a result of list.row. Unlike [reports.IsKnown], it accepts a zero
-// that some part has reported in full: the report's first section names the parts that are short.
+// that some part has reported in full: rowRemark counts the parts that are short.
 func (list lines) isKnown(row report.Row) bool {
 	exact := func(l submissions.Line) bool { return reports.IsExact(reports.RowOf(l.Report, row.ID)) }
 	return reports.IsKnown(row) || row.Unclassified == 0 && slices.ContainsFunc(list, exact)
@@ -47,16 +48,33 @@ func (list lines) isKnown(row report.Row) bool {
 // isQuotable reports whether the body may state the value of row, a result of list.row, as a fact.
 func (list lines) isQuotable(row report.Row) bool { return list.isKnown(row) && !row.MayOvercount() }
 
+// bound returns the words that precede the value of row: "at least" if it lacks places or months.
+func bound(row report.Row) string {
+	if row.Incomplete {
+		return "ít nhất "
+	}
+	return ""
+}
+
+// isTotal is like isQuotable, but refuses "at least 0".
+func (list lines) isTotal(row report.Row) bool {
+	return list.isQuotable(row) && (row.Value > 0 || !row.Incomplete)
+}
+
 // total is mainFigure for a row of the official report.
 func (p *period) total(item yearplan.Item) string {
-	row := p.known.row(item.Row)
-	if !p.known.isQuotable(row) {
+	row := p.row(item.Row)
+	if !p.known.isTotal(row) {
 		return ""
 	}
 	value := float64(row.Value)
-	clauses := []string{item.Name.Vi + " là " + amount(item, value) + p.rowRemark(row), p.totalChange(item)}
-	if reached := p.sinceJanuary.row(item.Row); p.sinceJanuary.isQuotable(reached) {
-		share := p.planShare(item, value, float64(reached.Value))
+	clauses := []string{item.Name.Vi + " là " + bound(row) + amount(item, value) + p.rowRemark(row, ""), p.totalChange(item)}
+	reached := p.sinceJanuary.row(item.Row)
+	if p.yearToDate() == p.query.Months {
+		reached.Incomplete = row.Incomplete
+	}
+	if p.sinceJanuary.isTotal(reached) {
+		share := p.planShare(item, value, float64(reached.Value), bound(reached))
 		// The report's first section says nothing of the months before the period.
 		if share != "" && reached.Incomplete && p.yearToDate() != p.query.Months {
 			share += ", nhưng số liệu từ đầu năm còn thiếu"
@@ -66,45 +84,53 @@ func (p *period) total(item yearplan.Item) string {
 	return sentence("", clauses)
 }
 
-// hasLargeGap reports whether the lines that lack a row may hold a large share of its total. It weighs them
-// by births as well as by persons, because a month's form has no population.
-func (list lines) hasLargeGap(id string) bool {
-	const maxPercent = 5
-	var persons, births int
-	for _, l := range list {
-		if !reports.RowOf(l.Report, id).Blank {
-			continue
-		}
-		end, born := reports.RowOf(l.Report, "end"), reports.RowOf(l.Report, "births")
-		if end.Blank && born.Blank { // the line may have any size
-			return true
-		}
-		persons, births = persons+end.Value, births+born.Value
-	}
-	return 100*persons > maxPercent*list.row("end").Value || 100*births > maxPercent*list.row("births").Value
+// lacks reports whether l lacks all or some of a row. The months to come do not count: the report's first section
+// says that the period has not ended. Every form has the births, so they show what a line lacks in all rows.
+func (p *period) lacks(l submissions.Line, id string) bool {
+	r := reports.RowOf(l.Report, id)
+	awaitsMonths := p.unfinished() && !l.Reported && !p.isPartial(l) && reports.RowOf(l.Report, "births").Incomplete
+	return r.Blank || r.Incomplete && !awaitsMonths
 }
 
-// rowRemark says what a row lacks, apart from the parts and months that the report's first section names.
-func (p *period) rowRemark(row report.Row) string {
-	var remarks []string
-	have, blank, short := 0, false, false
+// row adds up a row of the period. The result is incomplete if some line with figures lacks it.
+func (p *period) row(id string) report.Row {
+	row := p.known.row(id)
+	row.Incomplete = row.Incomplete && slices.ContainsFunc(p.known, func(l submissions.Line) bool { return p.lacks(l, id) })
+	return row
+}
+
+// gap says how many parts lack row, a result of p.row. It returns "" if row is not incomplete.
+func (p *period) gap(row report.Row) string {
+	if !row.Incomplete {
+		return ""
+	}
+	var short []string
+	lacking := len(p.sum.Lines) - len(p.known)
 	for _, l := range p.known {
-		// Every form has the births, so they show what the part lacks in all rows.
-		r, births := reports.RowOf(l.Report, row.ID), reports.RowOf(l.Report, "births")
-		if !r.Blank {
-			have++
+		if !p.lacks(l, row.ID) {
+			continue
 		}
-		blank = blank || r.Blank && (l.Reported || !births.Blank)
-		short = short || r.Incomplete && !p.isPartial(l) && (l.Reported || !births.Incomplete)
+		lacking++
+		if !reports.RowOf(l.Report, row.ID).Blank {
+			short = append(short, l.Title())
+		}
 	}
-	// The first section is not warning enough for a row with a large gap, or that the form's annex cannot mark.
-	inForm, _ := p.sum.Total(row.ID)
-	halfLack := 2*have <= len(p.known)
-	if blank && (halfLack || p.known.hasLargeGap(row.ID) || inForm.ID == "") {
-		remarks = append(remarks, fmt.Sprintf("số liệu của %d %s", have, p.parts))
+	text := fmt.Sprintf("chưa đủ: %d/%d %s", lacking, len(p.sum.Lines), p.parts)
+	switch {
+	case len(short) == 0 || !p.sum.Cover.States.Level.OfProvinces():
+		return text
+	case len(short) > maxLaggards:
+		return text + fmt.Sprintf("; đã gồm phần có số liệu của %d nơi trong số đó", len(short))
 	}
-	if short {
-		remarks = append(remarks, "có nơi báo chưa đủ")
+	// A share of this row may leave out these provinces, so the reader must know that the count does not.
+	return text + "; đã gồm phần có số liệu của " + strings.Join(short, ", ")
+}
+
+// rowRemark says what row, a result of p.row, lacks. It does not repeat the gap said.
+func (p *period) rowRemark(row report.Row, said string) string {
+	var remarks []string
+	if gap := p.gap(row); gap != "" && gap != said {
+		remarks = append(remarks, gap)
 	}
 	if row.Unclassified > 0 {
 		remarks = append(remarks, "chưa kể "+num(row.Unclassified)+" trường hợp chưa rõ")
