@@ -98,7 +98,7 @@ func TestYearWithCommunesOnPaper(t *testing.T) {
 	must(t, yearplan.Set(t.Context(), w.Hub, staff.AtConsole, 2026, map[string]string{"births": "100"}))
 	documenttest.Holds(t, textOf(t, w, year), "có 3/3 xã, phường đủ số liệu; tổng số đã gồm 2 xã, phường báo cáo giấy.", "!tạm tính", "!chưa tham gia",
 		"Số trẻ sinh là 50 trẻ; tăng 6 trẻ (25,0%) so với cùng kỳ năm trước ở 1 xã, phường so sánh được (30 trẻ so với 24 trẻ); bằng 50,0% kế hoạch năm",
-		"Dân số là 3.052 người.", "Số người chết là ít nhất 9 người (chưa đủ: 1/3 xã, phường).", "2 xã, phường để trống một số chỉ tiêu",
+		"Dân số là 3.052 người.", "Số người chết là 9 người trở lên (chưa đủ: 1/3 xã, phường).", "2 xã, phường để trống một số chỉ tiêu",
 		"!Tổng tỷ suất sinh là", "(52 người, chưa đại diện cho số chung), tổng tỷ suất sinh là 3,00 con/phụ nữ (ít trường hợp).",
 		"Tỷ suất sinh thô là 16,4‰ (tính trên 3 xã, phường)", // 50 ÷ (46 + 2,000 + 1,000)
 
@@ -156,7 +156,7 @@ func TestRowOfOneMonthIsALowerBound(t *testing.T) {
 	}
 	must(t, yearplan.Set(t.Context(), w.Hub, staff.AtConsole, 2026, map[string]string{"new_coils": "200"}))
 	documenttest.Holds(t, textOf(t, w, year), "- 3 xã, phường để trống một số chỉ tiêu", "Số trẻ sinh là 1.170 trẻ.",
-		"mới đặt vòng là ít nhất 15 người (chưa đủ: 4/4 xã, phường); bằng ít nhất 7,5% kế hoạch năm (200 người).")
+		"mới đặt vòng là 15 người trở lên (chưa đủ: 4/4 xã, phường); bằng ít nhất 7,5% kế hoạch năm (200 người).")
 }
 
 // The signed year has 6 boys and 6 girls. One boy then turns out to be a girl.

@@ -68,7 +68,11 @@ func (p *period) total(item yearplan.Item) string {
 		return ""
 	}
 	value := float64(row.Value)
-	clauses := []string{item.Name.Vi + " là " + bound(row) + amount(item, value) + p.rowRemark(row, ""), p.totalChange(item)}
+	figure := amount(item, value)
+	if row.Incomplete {
+		figure += " trở lên"
+	}
+	clauses := []string{item.Name.Vi + " là " + figure + p.rowRemark(row, ""), p.totalChange(item)}
 	reached := p.sinceJanuary.row(item.Row)
 	if p.yearToDate() == p.query.Months {
 		reached.Incomplete = row.Incomplete
