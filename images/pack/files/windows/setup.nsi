@@ -205,7 +205,7 @@ Function .onInit
 		${If} $1 = 1
 			SetErrorLevel 12
 			ReadRegStr $0 HKLM "Software\tramxa" "Version"
-			${Say} "Bản $0 đang cài mới hơn bản @VERSION@ này; không có gì thay đổi. Muốn về bản trước: mở trang Kỹ thuật của trạm, hoặc lệnh tramxa update rollback." "Version $0 is installed and newer than this @VERSION@; nothing was changed. To go back: the technician's page of the station, or the command tramxa update rollback."
+			${Say} "Bản $0 đang cài mới hơn bản @VERSION@ này; không có gì thay đổi. Muốn về bản trước: mở trang “Sao lưu, cập nhật” của trạm, hoặc chạy lệnh tramxa update rollback." "Version $0 is installed and newer than this @VERSION@; nothing was changed. To go back: open the station's page “Backups, updates”, or run tramxa update rollback."
 			Quit
 		${EndIf}
 	${EndIf}
