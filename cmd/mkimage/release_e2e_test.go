@@ -47,6 +47,25 @@ func TestReleaseIsReproducible(t *testing.T) {
 	same(t, outs[0], outs[1])
 }
 
+// TestDebPassesLintian checks the package of a real release. An unused override also fails it.
+//
+//ci:packages
+func TestDebPassesLintian(t *testing.T) {
+	if os.Getenv("TRAMXA_SYSTEM") == "" {
+		t.Skip("skipped: builds a release, minutes; set TRAMXA_SYSTEM=1")
+	}
+	if _, err := exec.LookPath("lintian"); err != nil {
+		t.Skip("skipped: needs lintian")
+	}
+	out := filepath.Join(t.TempDir(), "out")
+	try(t, "release", "--version", "1.2.3", "--platform", "linux/amd64", "--dirty", "--out", out)
+	cmd := exec.Command("lintian", "--no-cfg", "--display-experimental", "--display-info", "--pedantic",
+		"--fail-on", "error,warning,info,pedantic,experimental", filepath.Join(out, "tramxa_1.2.3_amd64.deb"))
+	if findings, err := cmd.CombinedOutput(); err != nil {
+		t.Errorf("lintian: got %v, want no findings:\n%s", err, findings)
+	}
+}
+
 // same compares two trees file by file.
 func same(t *testing.T, one, two string) {
 	t.Helper()

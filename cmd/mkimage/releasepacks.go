@@ -56,6 +56,10 @@ func (r *release) linux(context.Context) error {
 	if err != nil {
 		return err
 	}
+	news, err := os.ReadFile(filepath.Join(r.root, "CHANGELOG.md"))
+	if err != nil {
+		return err
+	}
 	docs, err := r.docs()
 	if err != nil {
 		return err
@@ -64,7 +68,7 @@ func (r *release) linux(context.Context) error {
 		if t.OS != "linux" || !r.packages(t) {
 			continue
 		}
-		l := pack.Linux{Version: r.version, Arch: t.Arch, Maintainer: r.maintainer, Homepage: r.home, License: license, Docs: docs, Units: units, Sysusers: service.Sysusers()}
+		l := pack.Linux{Version: r.version, Arch: t.Arch, Maintainer: r.maintainer, Homepage: r.home, License: license, News: news, Docs: docs, Units: units, Sysusers: service.Sysusers()}
 		if l.Program, err = os.ReadFile(r.program(t)); err != nil {
 			return err
 		}

@@ -27,8 +27,9 @@ func sample(t *testing.T, version string) Linux {
 		t.Fatal(err)
 	}
 	return Linux{Version: v, Arch: "amd64", Maintainer: "Trạm xã <tramxa@example.org>", Program: []byte("#!/bin/sh\nexit 0\n"), License: []byte("free\n"), SBOM: []byte("{}\n"),
+		News:     []byte("# Changelog\n"),
 		Docs:     Tree{file("docs/formats.md", "# Formats\n")},
-		Sysusers: "u tramxa - \"tramxa station\" /var/lib/tramxa /usr/sbin/nologin\n", Units: map[string]string{"tramxa.service": "[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target\n", "tramxa-hub.service": "[Service]\nExecStart=/bin/true\n"}}
+		Sysusers: "u tramxa - \"tramxa station\" /var/lib/tramxa /usr/sbin/nologin\n", Units: map[string]string{"tramxa.service": "[Unit]\n[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target\n", "tramxa-hub.service": "[Service]\nExecStart=/bin/true\n"}}
 }
 
 func bytesOf(t *testing.T, write func(io.Writer) error) []byte {
@@ -147,6 +148,34 @@ func TestDpkgReadsThePackage(t *testing.T) {
 		cmd.Stdin = strings.NewReader(text("deb/"+script, "1"))
 		if out, err := cmd.CombinedOutput(); err != nil {
 			t.Errorf("%s is no shell script: %v\n%s", script, err, out)
+		}
+	}
+}
+
+func TestDebDocumentation(t *testing.T) {
+	if _, err := exec.LookPath("dpkg-deb"); err != nil {
+		t.Skip("skipped: no dpkg-deb here to read the package with")
+	}
+	dir := t.TempDir()
+	deb := filepath.Join(dir, "tramxa.deb")
+	at := day.In(time.FixedZone("ICT", 7*3600))
+	b := bytesOf(t, func(w io.Writer) error { return sample(t, "1.2.3-rc.1").Deb(w, at) })
+	if err := os.WriteFile(deb, b, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if out, err := exec.Command("dpkg-deb", "--extract", deb, dir).CombinedOutput(); err != nil {
+		t.Fatalf("dpkg-deb: %v\n%s", err, out)
+	}
+	for _, tt := range []struct{ command, path, want string }{
+		{"zcat", "usr/share/doc/tramxa/changelog.gz", "tramxa (1.2.3~rc.1) stable; urgency=medium\n\n  * "},
+		{"zcat", "usr/share/doc/tramxa/changelog.gz", "\n\n -- Trạm xã <tramxa@example.org>  Sun, 22 Nov 2026 03:04:05 +0000\n"},
+		{"zcat", "usr/share/doc/tramxa/NEWS.gz", "# Changelog\n"},
+		{"zcat", "usr/share/man/man1/tramxa.1.gz", ".TH TRAMXA 1"},
+		{"cat", "usr/lib/systemd/system/tramxa.service", "[Unit]\nDocumentation=man:tramxa(1)\n"},
+	} {
+		got, err := exec.Command(tt.command, filepath.Join(dir, tt.path)).CombinedOutput()
+		if err != nil || !strings.Contains(string(got), tt.want) {
+			t.Errorf("%s: got %q, %v, want it to contain %q", tt.path, got, err, tt.want)
 		}
 	}
 }

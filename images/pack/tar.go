@@ -46,7 +46,7 @@ func writeTarGz(w io.Writer, t Tree, prefix string, at time.Time) error {
 	return z.Close()
 }
 
-// gzipped compresses a manual page.
+// gzipped compresses s like gzip -9n, as Debian requires for manual pages and changelogs.
 func gzipped(s string) ([]byte, error) {
 	var b bytes.Buffer
 	z, err := gzip.NewWriterLevel(&b, gzip.BestCompression)
