@@ -47,7 +47,7 @@ func TestDemoInEnglish(t *testing.T) {
 	// The hub gets the records a moment after the station, so the page is fetched until it has them.
 	const birthsRow = `fetch(location.href).then((r) => r.text()).then((page) => {
 		const cells = Array.from(new DOMParser().parseFromString(page, "text/html").querySelectorAll("main td"));
-		return "births: " + cells.find((td) => td.textContent === "children born").parentElement.lastElementChild.textContent + ".";
+		return "births: " + cells.find((td) => td.textContent === "children born").parentElement.cells[3].textContent + ".";
 	})`
 	h.Until(birthsRow, "births: "+births[1]+".")
 

@@ -96,7 +96,9 @@ func (b *growingBook) paths() (list []string) {
 		"/bien-dong": {"ky=2027-02"}, "/phieu-thu-tin/{ky}/giao-ban": {"diaban=" + b.area.String()}, "/hoi": {"subject=persons&rows=age"}}
 	for _, route := range localui.Routes(b.Pages) {
 		path, ok := strings.CutPrefix(route, "GET ")
-		if !ok {
+		// The page of checks scans for repeats in the background, which would add to the rows of the next pages.
+		// The home page makes its other counts.
+		if !ok || path == "/kiem-tra-so" {
 			continue
 		}
 		paths := []string{path}

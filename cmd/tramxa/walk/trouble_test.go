@@ -65,7 +65,7 @@ func damage(w *world) {
 func damagedRecords(w *world) {
 	s := w.newStation(nil)
 	head := s.newWalker()
-	slip := head.open("/phieu-thu-tin").find(browser.Attr("href", "/phieu-thu-tin/"))[0]
+	slip := head.open("/phieu-thu-tin").find(browser.Attr("class", "lead"))[0].FirstChild
 	head.pressTwice(head.buttonAt(browser.Get(slip, "href"), "viec=dong bang=1 "), filledIn)
 	s.stop()
 	must(0, os.RemoveAll(s.base+"/backups"))

@@ -40,7 +40,7 @@ func (s *Pages) dashboardRoutes() {
 			if err != nil {
 				return err
 			}
-			concerns := func(string) ([]dashboard.Concern, error) {
+			concerns := func(string, report.Months) ([]dashboard.Concern, error) {
 				return append(concernsOf(v.Localizer, region.Books[0].Span), s.dutyConcerns(v.Localizer, book)...), nil
 			}
 			registers := func(string) ([]demography.Book, error) {

@@ -90,8 +90,8 @@ func TestEightSlipsToASignedMonth(t *testing.T) {
 	h.WaitPage("/phieu-thu-tin", ".main-act")
 	h.WaitFocus(".main-act")
 	h.Press("Enter")
-	h.WaitPage("/thang/khoa", "form[action='/thang/khoa'] .main-act")
-	h.Click("form[action='/thang/khoa'] .main-act")
+	h.WaitPage("/thang/khoa", "form[action='/thang/khoa'] .danger")
+	h.Click("form[action='/thang/khoa'] .danger")
 	h.Until(`document.querySelector("h1").innerText`, "đã ký, lần 1")
 
 	sum := h.TotalInput()
