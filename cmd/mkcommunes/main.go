@@ -17,6 +17,8 @@ import (
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
+
+	"tramxa/appliance/lib/vfs"
 )
 
 const listFile = "replication/province/communelist/communes.txt"
@@ -41,7 +43,7 @@ func run(name string) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
-	return os.WriteFile(listFile, []byte(list), 0o644)
+	return vfs.WriteOutputFile(listFile, []byte(list), 0o644)
 }
 
 type province struct {

@@ -4,6 +4,8 @@ package main
 
 import (
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -99,6 +101,18 @@ func TestEditionCommands(t *testing.T) {
 	n.expect(cliout.ExitRefused, "no such edition", "nation report --edition 3"+period, "")
 	n.expect(cliout.ExitUsage, "'latest'", "nation report --edition last"+period, "")
 	n.expect(0, `report\.sign .*\(2\)`, "nation audit", "")
+
+	n.expect(0, "withdrawn", "nation paper list"+period, "")
+	n.expect(0, "", "nation paper restore 38"+period, "")
+	n.expect(0, `(?m)^1 +40 `, "nation paper show 38"+period, "")
+
+	// A running total loses its earlier month again after that month's correction.
+	c.check(os.WriteFile(filepath.Join(n.root, "running.csv"), []byte("Từ tháng 1 đến tháng 2 năm 2026\nSTT,Số lượng\n1,70\n"), 0o600))
+	n.expect(0, "", "nation paper enter 40 1=30 --period 2026-01", "")
+	n.expect(0, "saved .* births 40", "nation paper import running.csv --province 40 --period 2026-02 --running yes", "")
+	n.expect(0, "", "nation paper enter 40 1=32 --period 2026-01 --confirm", "")
+	n.expect(0, "", "nation paper subtract 40 --period 2026-02", "")
+	n.expect(0, `(?m)^1 +38 `, "nation paper show 40 --period 2026-02", "")
 
 	// A hub's open data name the edition only with --signed.
 	for flag, want := range map[string]int{"": 0, " --signed": 2} {

@@ -38,6 +38,9 @@ func Ignore(r *http.Request) { r.Header.Set(ignoreHeader, "1") }
 // errorMarks start an error message in a page, and in a control port's stream of JSON lines.
 var errorMarks = []string{`role="alert">✕`, `class="note bad" role="alert"`, `"problem":{`}
 
+// checkMark is part of the notice of a bad check, which is about the server and not about the request.
+const checkMark = `role="alert" data-check`
+
 // An observer notes whether a response reports a failure.
 type observer struct {
 	http.ResponseWriter
@@ -51,8 +54,9 @@ func (o *observer) WriteHeader(status int) {
 
 // Write need not join its arguments, because pages and JSON lines are written whole.
 func (o *observer) Write(b []byte) (int, error) {
+	body := bytes.ReplaceAll(b, []byte(checkMark), nil)
 	for _, mark := range errorMarks {
-		o.failed = o.failed || bytes.Contains(b, []byte(mark))
+		o.failed = o.failed || bytes.Contains(body, []byte(mark))
 	}
 	return o.ResponseWriter.Write(b)
 }

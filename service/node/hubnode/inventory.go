@@ -60,7 +60,9 @@ var RowKinds = []*inventory.Kind{
 	rows("request-result", derived, "shelf/request-results", "shelf/request-bundles"), // an operator can ask again
 	rows("finalize-order", durable, "shelf/finalize"),
 	rows("calendar", durable, "shelf/calendar"),
-	rows("paper-report", durable, "shelf/paper-report", "shelf/paper-layout"),
+	rows("paper-report", durable, "shelf/paper-report", "shelf/paper-layout", "shelf/book-start"),
+	rows("edition", durable, "shelf/report-edition", "shelf/report-edition-record", "shelf/report-edition-body"),
+	rows("province-edition", durable, "shelf/province-edition"), // only the nation's store has any
 	rows("year-plan", durable, "shelf/year-plan"),
 	rows("contact", durable, "shelf/contact"),
 	rows("question", durable, "shelf/saved-question", "shelf/questions", "shelf/published-table"),

@@ -10,10 +10,13 @@ import (
 	"tramxa/appliance/lib/check/checktest"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
+	"tramxa/replication/docstore"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/health"
 	"tramxa/replication/hub"
 	"tramxa/replication/link"
+	"tramxa/replication/province/borders"
+	"tramxa/replication/province/communelist"
 	"tramxa/replication/province/districts"
 	"tramxa/replication/province/fleet"
 	"tramxa/replication/province/stations"
@@ -29,6 +32,18 @@ func TestFullHubDiskRemedy(t *testing.T) {
 	n, _ := openWalk(t, disk)
 	disk.full.Store(true)
 	checktest.Follow(t, n.freshChecks, "space", "Remove unrelated files", func() { disk.full.Store(false) })
+}
+
+func TestOutdatedCommunesRemedy(t *testing.T) {
+	t.Parallel()
+	n, w := openWalk(t, vfs.OS)
+	w.Command("POST /v1/units/adopt?province=12", "", "units.import")
+	rows := communelist.Of("12")
+	rows[0].Name = "Tên Cũ"
+	must(0, docstore.Write(t.Context(), n.Hub, borders.BuiltIn.Set("12", rows)))
+	checktest.Follow(t, n.freshChecks, "communes", "hub units corrections", func() {
+		w.Command("POST /v1/units/corrections", "", "units.import")
+	})
 }
 
 func TestOperatorRemedies(t *testing.T) {
