@@ -107,9 +107,10 @@ func TestEditionCommands(t *testing.T) {
 	n.expect(0, `(?m)^1 +40 `, "nation paper show 38"+period, "")
 
 	// A running total loses its earlier month again after that month's correction.
-	c.check(os.WriteFile(filepath.Join(n.root, "running.csv"), []byte("Từ tháng 1 đến tháng 2 năm 2026\nSTT,Số lượng\n1,70\n"), 0o600))
+	running := filepath.Join(c.root, "running.csv")
+	c.check(os.WriteFile(running, []byte("Từ tháng 1 đến tháng 2 năm 2026\nSTT,Số lượng\n1,70\n"), 0o600))
 	n.expect(0, "", "nation paper enter 40 1=30 --period 2026-01", "")
-	n.expect(0, "saved .* births 40", "nation paper import running.csv --province 40 --period 2026-02 --running yes", "")
+	n.expect(0, "saved .* births 40", "nation paper import "+running+" --province 40 --period 2026-02 --running yes", "")
 	n.expect(0, "", "nation paper enter 40 1=32 --period 2026-01 --confirm", "")
 	n.expect(0, "", "nation paper subtract 40 --period 2026-02", "")
 	n.expect(0, `(?m)^1 +38 `, "nation paper show 40 --period 2026-02", "")
