@@ -68,5 +68,5 @@ func TestNationOnPaper(t *testing.T) {
 	}
 	text := draftAfter(form(first, map[string]int{"end": 2_000_000, "births": 6300}), form(first.Step(1), map[string]int{"end": 2_000_000, newbornsScreened: 4410}))
 	documenttest.Holds(t, text, "sơ sinh là 70,0% (tính trên 33 tỉnh, thành phố; không gồm Tỉnh Thử 9 vì chưa đủ số liệu)",
-		"ít nhất 295.470 trẻ được sàng lọc sơ sinh đủ 5 bệnh (chưa đủ: 1/34 tỉnh, thành phố; đã gồm phần có số liệu của Tỉnh Thử 9)") // 67 × 4,410
+		"ít nhất 295.470 trẻ được sàng lọc sơ sinh đủ 5 bệnh (chưa đủ ở 1/34 tỉnh, thành phố; đã gồm phần có số liệu của Tỉnh Thử 9)") // 67 × 4,410
 }

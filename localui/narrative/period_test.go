@@ -98,7 +98,7 @@ func TestYearWithCommunesOnPaper(t *testing.T) {
 	must(t, yearplan.Set(t.Context(), w.Hub, staff.AtConsole, 2026, map[string]string{"births": "100"}))
 	documenttest.Holds(t, textOf(t, w, year), "có 3/3 xã, phường đủ số liệu; tổng số đã gồm 2 xã, phường báo cáo giấy.", "!tạm tính", "!chưa tham gia",
 		"Số trẻ sinh là 50 trẻ; tăng 6 trẻ (25,0%) so với cùng kỳ năm trước ở 1 xã, phường so sánh được (30 trẻ so với 24 trẻ); bằng 50,0% kế hoạch năm",
-		"Dân số là 3.052 người.", "Số người chết là 9 người trở lên (chưa đủ: 1/3 xã, phường).", "2 xã, phường để trống một số chỉ tiêu",
+		"Dân số là 3.052 người.", "Số người chết là 9 người trở lên (chưa đủ ở 1/3 xã, phường).", "2 xã, phường để trống một số chỉ tiêu",
 		"!Tổng tỷ suất sinh là", "(52 người, chưa đại diện cho số chung), tổng tỷ suất sinh là 3,00 con/phụ nữ (ít trường hợp).",
 		"Tỷ suất sinh thô là 16,4‰ (tính trên 3 xã, phường)", // 50 ÷ (46 + 2,000 + 1,000)
 
@@ -141,8 +141,8 @@ func TestRatiosIncludePaper(t *testing.T) {
 	}
 	must(t, yearplan.Set(t.Context(), w.Hub, staff.AtConsole, 2026, map[string]string{"sex_ratio_at_birth": "110"}))
 	documenttest.Holds(t, textOf(t, w, year), "khi sinh là 110,4 trai/100 gái", "cao hơn giới hạn, bằng 100,4% kế hoạch",
-		"ít nhất 552 trẻ nam (chưa đủ: 1/3 xã, phường); ít nhất 500 trẻ nữ",
-		"Tỷ lệ người cao tuổi là 12,0% (tính trên 2 xã, phường)", "hiện đại là 70,0% (tính trên 1 xã, phường)", "ít nhất 6.000 người từ 60 tuổi trở lên (chưa đủ: 1/3 xã, phường)")
+		"ít nhất 552 trẻ nam (chưa đủ ở 1/3 xã, phường); ít nhất 500 trẻ nữ",
+		"Tỷ lệ người cao tuổi là 12,0% (tính trên 2 xã, phường)", "hiện đại là 70,0% (tính trên 1 xã, phường)", "ít nhất 6.000 người từ 60 tuổi trở lên (chưa đủ ở 1/3 xã, phường)")
 	documenttest.Holds(t, textOf(t, w, year, "99002"), "khi sinh là 110,5 trai/100 gái; chưa đạt mục tiêu")
 }
 
@@ -156,7 +156,7 @@ func TestRowOfOneMonthIsALowerBound(t *testing.T) {
 	}
 	must(t, yearplan.Set(t.Context(), w.Hub, staff.AtConsole, 2026, map[string]string{"new_coils": "200"}))
 	documenttest.Holds(t, textOf(t, w, year), "- 3 xã, phường để trống một số chỉ tiêu", "Số trẻ sinh là 1.170 trẻ.",
-		"mới đặt vòng là 15 người trở lên (chưa đủ: 4/4 xã, phường); bằng ít nhất 7,5% kế hoạch năm (200 người).")
+		"mới đặt vòng là 15 người trở lên (chưa đủ ở 4/4 xã, phường); bằng ít nhất 7,5% kế hoạch năm (200 người).")
 }
 
 // The signed year has 6 boys and 6 girls. One boy then turns out to be a girl.

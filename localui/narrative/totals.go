@@ -119,7 +119,7 @@ func (p *period) gap(row report.Row) string {
 			short = append(short, l.Title())
 		}
 	}
-	text := fmt.Sprintf("chưa đủ: %d/%d %s", lacking, len(p.sum.Lines), p.parts)
+	text := fmt.Sprintf("chưa đủ ở %d/%d %s", lacking, len(p.sum.Lines), p.parts)
 	switch {
 	case len(short) == 0 || !p.sum.Cover.States.Level.OfProvinces():
 		return text
