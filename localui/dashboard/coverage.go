@@ -22,11 +22,15 @@ func (v *view) readCoverage() (err error) {
 	if v.cover, err = v.readCover(v.months, ""); err != nil || v.hamlets {
 		return err
 	}
-	if v.cover.States.NotJoined > 0 || v.land.Name == "" || v.land.Level != coverage.Province {
-		region := *v.land.Region
+	region := *v.land.Region
+	switch {
+	case v.land.Level == coverage.Province && v.cover.States.Level.OfProvinces():
+		// An edition or a province's form is the only part of a nation's sum, whose title is "the whole country".
+		region.Name = v.cover.Place
+	case v.cover.States.NotJoined > 0 || v.land.Name == "" || v.land.Level != coverage.Province:
 		region.Name = v.cover.States.Title(region.Name).In(v.Lang)
-		v.land.Region = &region
 	}
+	v.land.Region = &region
 	if v.place.Code == "" {
 		v.place.Name = v.land.Name
 	}

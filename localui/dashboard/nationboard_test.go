@@ -77,7 +77,8 @@ func TestNationsBoardAgreesWithItsSum(t *testing.T) {
 	check(whole, "0/1", "Tỉnh đã ký lần 1", "chưa đủ số liệu", "!Chốt, chưa ký", "!Tỉnh chưa ký")
 
 	sign()
-	check(whole, "1/1", "Tỉnh đã ký lần 2", "!chưa đủ số liệu", "!Chốt, chưa ký", "Trong 2 xã, phường: 2 đủ số liệu", `!<progress value="0"`)
+	o = check(whole, "1/1", "Tỉnh đã ký lần 2", "!chưa đủ số liệu", "!Chốt, chưa ký", "Trong 2 xã, phường: 2 đủ số liệu", `!<progress value="0"`)
+	o.get(t, "/thong-ke?ban=ky&don-vi=52&ky=2026-03", "<h1>Gia Lai ")
 	check(submissions.Province{Communes: 2, Reason: submissions.Unavailable}, "1/1", "Tỉnh đã ký lần 2", "!không nằm trong tổng", "!Chưa tham gia")
 	check(submissions.Province{Communes: 135}, "0/1", "chưa đủ số liệu", "133 xã, phường chưa có số liệu")
 
@@ -86,6 +87,20 @@ func TestNationsBoardAgreesWithItsSum(t *testing.T) {
 	for _, period := range []string{"2020-01", "2025-12", "2026-04", "2026-Q1", "2026-Q2", "2026"} {
 		o.get(t, "/?ky="+period, "0/1 tỉnh, thành phố đủ số liệu")
 	}
+}
+
+func TestDashboardNamesAProvinceOnPaper(t *testing.T) {
+	march := population.MonthPeriod(2026, 3)
+	w := provincetest.Empty(t, 1, march)
+	w.SetDay(march.Next().First())
+	documents := must(docstore.OpenFile(filepath.Join(t.TempDir(), "documents")))
+	t.Cleanup(func() { must(0, documents.Close()) })
+	must(0, docstore.Write(t.Context(), documents, paper.Report{Commune: "24", From: march, To: march, Totals: map[string]int{"births": 30}}.Edit()))
+	archive := submissions.NewArchive(summaries{}, w.Now)
+	archive.Documents = documents
+	provinces := []submissions.Province{{Code: "24", Name: "Bắc Ninh"}, {Code: "52", Name: "Gia Lai"}}
+	o := newTier(t, w, coverage.Nation, "Cục Dân số", func() []submissions.Scope { return archive.Scopes(provinces, nil) })
+	o.get(t, "/thong-ke?don-vi=24&ky=2026-03", "<h1>Bắc Ninh ", "<b>30</b>")
 }
 
 func TestNationDoesNotRankAPilot(t *testing.T) {
