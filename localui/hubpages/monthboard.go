@@ -196,7 +196,7 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 		return err
 	}
 	// Most corrections concern the month before. The list of editions checks the whole year.
-	if b.DueEditions, err = h.dueEditions(r.Context(), v.Localizer, report.Months{From: m.From - 1, To: m.To}, m); err != nil {
+	if b.DueEditions, err = h.dueEditions(r.Context(), v.Localizer, report.Months{From: m.To - 1, To: m.To}, m); err != nil {
 		return err
 	}
 	b.SumHref = "/tong-hop?ky=" + b.Period + string(v.Scope.Query())

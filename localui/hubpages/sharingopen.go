@@ -87,7 +87,7 @@ func (h *hubPages) openDataShow(w http.ResponseWriter, r *http.Request, v *local
 	return h.showSharing(w, r, v, "sharing-open", "open.title", b, cmp.Or(err, wrong))
 }
 
-// addOutdated sets b.Due for this year and the last, and b.Reissued.
+// addOutdated sets b.Reissued and b.Due. Each period costs a sum, so b.Due has only those that overlap the last four months.
 func (h *hubPages) addOutdated(ctx context.Context, w localui.Localizer, b *openDataBody) (err error) {
 	b.Reissued = make(map[string]int)
 	for _, e := range b.Editions {
@@ -100,7 +100,7 @@ func (h *hubPages) addOutdated(ctx context.Context, w localui.Localizer, b *open
 		}
 	}
 	now := h.currentMonth()
-	b.Due, err = h.dueEditions(ctx, w, report.Months{From: report.YearOf(now).From - 12, To: now}, report.Months{})
+	b.Due, err = h.dueEditions(ctx, w, report.Months{From: now - 4, To: now}, report.Months{})
 	return err
 }
 
