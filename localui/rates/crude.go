@@ -29,7 +29,8 @@ var crudeRates = map[string][]flow{
 	"marriage_rate":    {{"married", indicator.Married}},
 }
 
-// rateTerms returns the events and person-years of a rate in p's report. ok is false unless both cover all of m.
+// rateTerms returns the events and person-years of a rate in p's report. ok is false unless both cover all of m,
+// and if the books have the same figures.
 func (t *Territory) rateTerms(i indicator.Indicator, p Part, m report.Months) (rows terms, ok bool) {
 	var counts [2]int
 	for n, f := range crudeRates[i.Code] {
@@ -40,6 +41,12 @@ func (t *Territory) rateTerms(i indicator.Indicator, p Part, m report.Months) (r
 		counts[n] = row.Value
 	}
 	if !t.coversAllMonths(p, m) {
+		return rows, false
+	}
+	// Books that agree with the report know its person-years to the day.
+	books := t.Books(p.Code, m)
+	samePersons := ownPopulation(p) == 0 || ownPopulation(p) == books.End.Total() // a month's form has none
+	if f := i.Of(books); !p.exceedsBooks() && f.Known && f.Count == counts[0]-counts[1] && samePersons {
 		return rows, false
 	}
 	persons := t.meanPopulation(p, m)
