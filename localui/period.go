@@ -75,6 +75,9 @@ type PeriodChoice struct {
 	Kinds       Periods
 	Shown       report.Months     // zero if the page shows something else, such as all years
 	First, Last population.Period // the months on offer; a period is offered if it has one of them
+
+	// Without, if set, returns the parameter of Kept that the page would refuse for m, or "".
+	Without func(m report.Months) string
 }
 
 // A PeriodPicker is the data of the template "period". Every choice in it is a link, so a page's buttons
@@ -157,7 +160,12 @@ func (w Localizer) periodPicker(c PeriodChoice) *PeriodPicker {
 }
 
 func (c PeriodChoice) href(m report.Months) string {
-	return c.Kinds.link(c.Path+"?"+c.Kept.Encode(), m)
+	kept := c.Kept
+	if c.Without != nil {
+		kept = maps.Clone(kept)
+		kept.Del(c.Without(m))
+	}
+	return c.Kinds.link(c.Path+"?"+kept.Encode(), m)
 }
 
 func (c PeriodChoice) offers(m report.Months) bool { return m.To >= c.First && m.From <= c.Last }

@@ -295,7 +295,8 @@ func (o *monthOfficer) entersAMerger() {
 	o.open("/dia-gioi", f, 200, "Đã lưu")
 	o.open("/tong-hop?ky=2026-Q2", nil, 200, "5/7 xã", "Trước 01/06/2026", "!<Mới>")
 	o.open("/tong-hop?ky=2026-Q2&diagioi=2026-05-31", nil, 200, "6/8 xã")
-	o.open("/tong-hop?ky=2026-05&xa=99002", nil, 200, `"prev" href="/tong-hop?ky=2026-04&amp;xa=99002"`, `"next" href="/tong-hop?ky=2026-06"`)
+	o.open("/tong-hop?ky=2026-05&xa=99002", nil, 200, `"prev" href="/tong-hop?ky=2026-04&amp;xa=99002"`, `"next" href="/tong-hop?ky=2026-06"`,
+		`href="/tong-hop?ky=2026-Q1&amp;xa=99002"`, "!ky=2026-Q2&amp;xa=99002")
 	o.open("/tong-hop?ky=2026-06&xa=99050", nil, 200, `"prev" href="/tong-hop?ky=2026-05"`, `"next" href="/tong-hop?ky=2026-07&amp;xa=99050"`)
 
 	// A contact can be entered for a commune that has ended, and for one that is newer than the due month.

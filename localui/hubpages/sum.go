@@ -172,10 +172,8 @@ func (h *hubPages) sumPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		kinds = totalsPeriods
 	}
 	kept := keptParams(b.latest().Asked, "mau", "diagioi", "xa", sheetParam, editionpages.Param)
-	v.OfferPeriods(localui.PeriodChoice{Path: "/tong-hop", Kept: kept, Kinds: kinds,
-		Shown: a.Months, First: firstMonth, Last: h.newestMonth()})
-	v.Picker.Prev = b.withoutMissingCommunes(r.Context(), a, v.Picker.Prev)
-	v.Picker.Next = b.withoutMissingCommunes(r.Context(), a, v.Picker.Next)
+	v.OfferPeriods(localui.PeriodChoice{Path: "/tong-hop", Kept: kept, Kinds: kinds, Shown: a.Months, First: firstMonth, Last: h.newestMonth(),
+		Without: func(m report.Months) string { return b.missingCommunesParam(r.Context(), a, m) }})
 	if errors.Is(err, report.ErrOptions) {
 		v.Picker.Open, v.Picker.From, v.Picker.To = true, b.Asked.Get("tu"), b.Asked.Get("den")
 	}
@@ -207,20 +205,17 @@ func (h *hubPages) addDoubts(r *http.Request, v *localui.Visit, b *sumBody, q su
 	return err
 }
 
-// withoutMissingCommunes returns href, the link to the report of another period. It leads to the whole territory
-// if a chosen commune does not exist then.
-func (b sumBody) withoutMissingCommunes(ctx context.Context, a submissions.Query, href string) string {
-	page, query, _ := strings.Cut(href, "?")
-	q, _ := url.ParseQuery(query) // the picker made it
-	m, err := report.ParseMonths(q.Get("ky"))
-	if err != nil || len(a.Communes) == 0 || !a.Borders.IsZero() {
-		return href
+// missingCommunesParam returns the parameter that chooses communes if one of those in a does not exist in the
+// months m, and otherwise "". The link to m then leads to the whole territory.
+func (b sumBody) missingCommunesParam(ctx context.Context, a submissions.Query, m report.Months) string {
+	if len(a.Communes) == 0 || !a.Borders.IsZero() {
+		return ""
 	}
 	land, _, err := submissions.ReadParts(ctx, b.scope.Source, m.To.Last()) // the other page reports an error
 	if err == nil && slices.ContainsFunc(a.Communes, func(code string) bool { _, ok := land.Commune(code); return !ok }) {
-		q.Del("xa")
+		return "xa"
 	}
-	return page + "?" + q.Encode()
+	return ""
 }
 
 // describe sets the place and the notes of b.Sum.
