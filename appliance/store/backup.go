@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"iter"
 	"os"
 	"path"
@@ -551,24 +550,10 @@ func openOnce(ctx context.Context, o Options, m Manifest) error {
 }
 
 // BackupSize estimates the size in bytes of a backup made now.
-func (s *Store) BackupSize() (sum int64, err error) {
-	dirs := []string{filepath.Join(s.dir, ckptName)}
-	for lane := range s.lanes {
-		dirs = append(dirs, laneDir(s.dir, s.keys.Epoch, journal.Lane(lane)))
-	}
-	for _, dir := range dirs {
-		names, err := s.fs.ReadDir(dir)
-		if errors.Is(err, fs.ErrNotExist) {
-			continue
-		}
-		if err != nil {
-			return 0, err
-		}
-		for _, name := range names {
-			if size, err := s.fs.Stat(filepath.Join(dir, name)); err == nil { // a checkpoint may be pruned concurrently
-				sum += size
-			}
-		}
+func (s *Store) BackupSize() (int64, error) {
+	sum, err := s.storedSize(journal.LaneRegister, journal.LaneAccess)
+	if err != nil {
+		return 0, err
 	}
 	items, err := s.inventory.List(func(k *inventory.Kind) bool { return k.Backup })
 	for _, it := range items {

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 
@@ -212,4 +213,35 @@ func TestFailedCheckpointsDoNotFillTheDisk(t *testing.T) {
 	}
 	disk.SetQuota(0)
 	checkIntact(t, s, 1, tries)
+}
+
+// pruned is a file system that lists a checkpoint which is gone by the time it is examined.
+type pruned struct {
+	vfs.FS
+	armed atomic.Bool
+}
+
+func (p *pruned) Stat(name string) (int64, error) {
+	if p.armed.Load() && strings.HasSuffix(name, ".txc") {
+		return 0, fs.ErrNotExist
+	}
+	return p.FS.Stat(name)
+}
+
+func TestSizesIgnorePrunedCheckpoint(t *testing.T) {
+	o := onDisk(t)
+	disk := &pruned{FS: vfs.OS}
+	o.FS = disk
+	s := open(t, o)
+	mustSave(t, s, 1, 1, 20)
+	if err := s.Checkpoint(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	disk.armed.Store(true)
+	if _, err := s.VerifyFold(t.Context()); err != nil {
+		t.Errorf("VerifyFold: got %v, want no error", err)
+	}
+	if size, err := s.BackupSize(); size == 0 || err != nil {
+		t.Errorf("BackupSize: got %d, %v, want the journal's size", size, err)
+	}
 }

@@ -77,22 +77,28 @@ func (s *Store) dropAside(dir string) error {
 
 // viewNeeds returns a generous estimate of the disk space, in bytes, needed to rebuild the view.
 func (s *Store) viewNeeds() (uint64, error) {
+	size, err := s.storedSize(journal.LaneRegister)
+	return viewHeadroom + 4*uint64(size), err
+}
+
+// storedSize estimates the size in bytes of the checkpoints and of the given lanes.
+func (s *Store) storedSize(lanes ...journal.Lane) (int64, error) {
+	dirs := []string{filepath.Join(s.dir, ckptName)}
+	for _, lane := range lanes {
+		dirs = append(dirs, laneDir(s.dir, s.keys.Epoch, lane))
+	}
 	var sum int64
-	for _, dir := range []string{laneDir(s.dir, s.keys.Epoch, journal.LaneRegister), filepath.Join(s.dir, ckptName)} {
+	for _, dir := range dirs {
 		names, err := s.fs.ReadDir(dir)
-		if errors.Is(err, fs.ErrNotExist) {
-			continue
-		}
-		if err != nil {
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return 0, err
 		}
 		for _, name := range names {
-			size, err := s.fs.Stat(filepath.Join(dir, name))
-			if err != nil {
-				return 0, err
+			// A concurrent checkpoint renames its temporary file and prunes older ones.
+			if size, err := s.fs.Stat(filepath.Join(dir, name)); err == nil {
+				sum += size
 			}
-			sum += size
 		}
 	}
-	return viewHeadroom + 4*uint64(sum), nil
+	return sum, nil
 }
