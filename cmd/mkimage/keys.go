@@ -48,7 +48,7 @@ func keysRotate(out io.Writer) *cobra.Command {
 }
 
 func keysSign(out io.Writer) *cobra.Command {
-	cmd, _ := cli.New("sign RELEASE", "Sign a release with one key", "dist/0.6.0 --key ../keys/key-1.json --passphrases -")
+	cmd, _ := cli.New("sign RELEASE", "Sign a release with one key", "dist/0.7.0 --key ../keys/key-1.json --passphrases -")
 	key := required(cmd, "key", "key file")
 	passphrases := required(cmd, "passphrases", passphrasesUsage)
 	return cli.Run(cmd, func(_ context.Context, args []string) error {
@@ -57,7 +57,7 @@ func keysSign(out io.Writer) *cobra.Command {
 }
 
 func keysJoin(out io.Writer) *cobra.Command {
-	cmd, _ := cli.New("join RELEASE", "Combine the signatures of a release", "dist/0.6.0 --chain ../keys/chain.json")
+	cmd, _ := cli.New("join RELEASE", "Combine the signatures of a release", "dist/0.7.0 --chain ../keys/chain.json")
 	chain := required(cmd, "chain", "chain.json of the signing keys")
 	return cli.Run(cmd, func(_ context.Context, args []string) error {
 		return printFile(out)(joinRelease(args[0], *chain))
@@ -65,7 +65,7 @@ func keysJoin(out io.Writer) *cobra.Command {
 }
 
 func keysCheck(out io.Writer) *cobra.Command {
-	cmd, _ := cli.New("check RELEASE", "Verify the signatures and files of a release", "dist/0.6.0 --chain ../keys/chain.json")
+	cmd, _ := cli.New("check RELEASE", "Verify the signatures and files of a release", "dist/0.7.0 --chain ../keys/chain.json")
 	chain := required(cmd, "chain", "chain.json of the signing keys")
 	return cli.Run(cmd, func(_ context.Context, args []string) error {
 		r, err := checkRelease(args[0], *chain)

@@ -21,7 +21,7 @@ import (
 
 func sheetCommand(out io.Writer) *cobra.Command {
 	cmd, f := cli.New("sheet DIR|PLAN.toml SHEET.csv", "Write one image per commune in the sheet",
-		"dist/0.6.0/image-screen communes.csv --out dist/usb", "images/plans/pc.toml communes.csv --out dist")
+		"dist/0.7.0/image-screen communes.csv --out dist/usb", "images/plans/pc.toml communes.csv --out dist")
 	cmd.Long = "DIR is a release's image-screen or image directory.\n" + planHelp
 	dir := required(cmd, "out", "output directory")
 	built := f.String("image", "", "with a plan: directory of the base image, which is built if missing (default: --out)")

@@ -14,7 +14,7 @@ import (
 
 // SourceVersion is the version of this source tree, and the newest one in CHANGELOG.md.
 // It is only displayed: updates are ordered by their sequence numbers.
-const SourceVersion = "0.6.0"
+const SourceVersion = "0.7.0"
 
 // Version and Commit identify the build. Package main sets them before anything else runs.
 var Version, Commit = SourceVersion, ""
