@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/exchange/stafflist"
 	"tramxa/appliance/lib/tablereader"
@@ -82,5 +83,17 @@ func TestListGroupedByHamlet(t *testing.T) {
 	layouts.Point(file.Sheets[0], stafflist.Guess(file.Sheets[0]))
 	if got, want := holdersAfter(file, layouts), ",,Bàn Thị Én,,Tô Thị Lý"; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// TestReleasedLayoutIsRemembered reads the layout that release 0.7.0 stores for the headings z1 and z2.
+func TestReleasedLayoutIsRemembered(t *testing.T) {
+	var m columnmap.Mapping
+	m.SetAnswer("layouts-1", "h52a252b3e088ec69:name,area")
+	store := &importer.MappingStore{Dir: t.TempDir(), Key: make([]byte, 32)}
+	must(0, store.Save("collaborators", m))
+	got := holdersAfter(tableOf("z1,z2\nLê Na,1\n"), must(stafflist.LoadLayouts(store)))
+	if want := "Lê Na,"; !strings.HasPrefix(got, want) {
+		t.Errorf("got %q, want the prefix %q", got, want)
 	}
 }

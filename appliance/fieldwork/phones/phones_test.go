@@ -83,10 +83,21 @@ func TestChangesPersist(t *testing.T) {
 
 // TestGolden pins the file format that deployed stations use.
 func TestGolden(t *testing.T) {
-	golden := filepath.Join("testdata", "v1_"+goldenName)
+	t.Run("first", func(t *testing.T) { testGolden(t, "v1_", example()) })
+	t.Run("retiring", func(t *testing.T) {
+		p := example()
+		p.Replaces = true
+		p.Retiring = true
+		p.SentSince = true
+		testGolden(t, "v1_retiring_", p)
+	})
+}
+
+func testGolden(t *testing.T, prefix string, want phones.Phone) {
+	golden := filepath.Join("testdata", prefix+goldenName)
 	dir := t.TempDir()
 	if *update {
-		err := open(t, dir).Add(example())
+		err := open(t, dir).Add(want)
 		if err == nil {
 			err = os.Rename(filepath.Join(dir, phones.Dir, goldenName), golden)
 		}
@@ -104,8 +115,8 @@ func TestGolden(t *testing.T) {
 	if strings.Contains(string(b), "7KQ2") {
 		t.Error("the file is not sealed")
 	}
-	if got, _ := open(t, dir).Get(example().ID()); !reflect.DeepEqual(got, example()) {
-		t.Errorf("%+v", got)
+	if got, _ := open(t, dir).Get(want.ID()); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
 	}
 }
 
