@@ -7,6 +7,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -38,6 +39,29 @@ func TestReleasedNationOpens(t *testing.T) {
 			{"operator list", `minh +Lê Văn Minh +operator +password alone`},
 		})
 	})
+	// The hub of testdata/script/released_0.7.0.txtar fed the database. The nation entered 100 births of Thanh Hoá in
+	// November and the country's totals of 2025 from paper. It signed November after each of the hub's editions.
+	t.Run("0.7.0", func(t *testing.T) {
+		testReleasedNation(t, "0.7.0", "4", []releasedOutput{
+			{"report --period 2026-11 --csv", `children born,người,119,`},
+			{"report --period 2026-11 --edition 1 --csv", `children born,người,116,`},
+			{"report --period 2026-11 --edition 2 --csv", `children born,người,118,`},
+			{"report --period 2026-11 --edition 1 --csv", exactly(t, "0.7.0-nation-1.csv")},
+			{"report --period 2026-11 --edition 2 --csv", exactly(t, "0.7.0-nation-2.csv")},
+			{"editions list --year 2026", `edition 2, signed 2027-01-04 by Phạm Thị Mai and Đỗ Văn Hùng;.*Quảng Ninh phát hành lại`},
+			{"board --period 2026-11", `Quảng Ninh .*edition 1 signed .*edition 2 signed .*Lương Minh đính chính số sinh`},
+			{"paper show 38 --period 2026-11", `\n1 +100 `},
+			{"paper show total --period 2025", `(?s)\n2 +101000000 .*\n5 +1300000 `},
+		})
+	})
+}
+
+// exactly returns a pattern that matches only the output that a release saved in the named file.
+func exactly(t *testing.T, name string) string {
+	t.Helper()
+	output, err := os.ReadFile("testdata/released/" + name)
+	noError(t, err)
+	return `\A` + regexp.QuoteMeta(string(output)) + `\z`
 }
 
 // A releasedOutput is a command of the nation and a pattern for its output.
@@ -70,7 +94,7 @@ func testReleasedNation(t *testing.T, release, persons string, steps []releasedO
 
 	// Released hubs write these columns, and analysts read them.
 	c.sql(url, "CREATE DATABASE fresh")
-	c.pc("fresh").expect(0, "", "nation init --to - --provinces 52,66", server.URL("fresh"))
+	c.pc("fresh").expect(0, "", "nation init --to - --provinces 22,38,52,66", server.URL("fresh"))
 	for _, database := range []string{"postgres", "fresh"} {
 		got := columns(server.URL(database))
 		for _, column := range released {
