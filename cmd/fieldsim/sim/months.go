@@ -35,7 +35,7 @@ func (c *commune) sign(list ...model.Period) string {
 	}
 	for _, p := range list {
 		s := c.as(head).visit(fmt.Sprint("/thang/khoa?ky=", p))
-		withEditions := s.has("href", reissuePath) // the page may sign the due editions too
+		withEditions := s.has("scope", "rowgroup") // the page lists due editions that it signs too
 		if !s.has("action", "/thang/khoa") || !c.signForm(s, "/thang/khoa", "truong-tram", users[0].name) {
 			return complaint(s)
 		}
