@@ -30,6 +30,7 @@ import (
 	"tramxa/localui/browsertest"
 	"tramxa/replication/replicationtest"
 	"tramxa/service/node/process/config"
+	"tramxa/service/node/recovery"
 	"tramxa/service/node/station/commands"
 	"tramxa/service/node/station/keylock"
 	"tramxa/service/node/station/uplink"
@@ -109,11 +110,8 @@ func TestUpdateOfProvinceDuringRound(t *testing.T) {
 
 	p := installWorkingProvince(t, r, old, 7)
 	hub, locked, remote := p.nodes[0], p.communes[0], p.communes[1]
-	hub.enter("", "hub units import", hub.file("communes.csv", "province_code,province,commune_code,kind,name\n"+
-		"52,Gia Lai,23764,Xã,Ia Grai\n52,Gia Lai,23767,Xã,Ia Hrung\n52,Gia Lai,23768,Xã,Ia Krái\n"))
-	p.district.enter("", "district sync")
+	p.listThreeCommunes()
 	for _, c := range p.communes {
-		c.sync()
 		c.recordAndSign(5) // the sum of ten is neither hidden nor changed by rounding
 	}
 	for _, period := range publishedPeriods {
@@ -180,6 +178,7 @@ type workingProvince struct {
 	district *installed
 	communes []*workingCommune
 	site     phonetest.Site
+	queries  []string // further hub commands whose output counts among the documents
 }
 
 // A workingCommune is a station of a workingProvince.
@@ -189,6 +188,8 @@ type workingCommune struct {
 	number             int
 	unit, recoveryCode string
 	server             string // an address through which it joined
+	area               population.ID
+	households         [][]population.ID // the IDs of each household, its woman and her father
 }
 
 func installWorkingProvince(t *testing.T, r *releases, program string, level uint8) *workingProvince {
@@ -239,6 +240,17 @@ func installWorkingProvince(t *testing.T, r *releases, program string, level uin
 		p.communes = append(p.communes, c)
 	}
 	return p
+}
+
+// listThreeCommunes gives the hub and its stations a list with a third commune, 23768, which has no station.
+func (p *workingProvince) listThreeCommunes() {
+	hub := p.nodes[0]
+	hub.enter("", "hub units import", hub.file("communes.csv", "province_code,province,commune_code,kind,name\n"+
+		"52,Gia Lai,23764,Xã,Ia Grai\n52,Gia Lai,23767,Xã,Ia Hrung\n52,Gia Lai,23768,Xã,Ia Krái\n"))
+	p.district.enter("", "district sync")
+	for _, c := range p.communes {
+		c.sync()
+	}
 }
 
 // enter runs a command line on the machine's directory. Like an administrator, it starts the package's
@@ -300,38 +312,52 @@ func (c *workingCommune) sync() {
 // recordAndSign opens a book with a woman and her father in each household, records n births and n deaths,
 // and signs a quarter.
 func (c *workingCommune) recordAndSign(n int) {
-	record := func(format string, args ...any) []population.ID {
-		var result commands.RecordResult
-		line := `{"entry":{` + fmt.Sprintf(format, args...) + `},"confirm":[{"rule":"D04","reason":"sổ cũ"}]}`
-		noError(c.t, json.Unmarshal([]byte(c.enter(line, "station record --as lan")), &result))
-		return result.IDs
-	}
-	area := record(`"kind":"area_defined","number":1,"unit":%s,"hamlet":"Làng Kép","collaborator":2,"date":"2025-12-01"`, c.unit)[0]
-	family := []string{"Trần", "Đỗ"}[c.number-1]
-	var households [][]population.ID
+	c.area = c.record(`"kind":"area_defined","number":1,"unit":%s,"hamlet":"Làng Kép","collaborator":2,"date":"2025-12-01"`, c.unit).IDs[0]
 	for i, name := range givenNames {
-		households = append(households, record(`"kind":"household_opened","area":"%s","number":"%d","type":"family","date":"2025-12-01","members":[`+
+		c.households = append(c.households, c.record(`"kind":"household_opened","area":"%s","number":"%d","type":"family","date":"2025-12-01","members":[`+
 			`{"relation":1,"name":"%s Thị %s","sex":"female","born":"%d-04-02","ethnicity":1,"marital":4,"residence":1},`+
-			`{"relation":4,"name":"%[3]s Văn %s","sex":"male","born":"%[6]d-06-09","ethnicity":1,"marital":4,"residence":1}]`, area, i+1, family, name, 1990+i, 1955+i))
+			`{"relation":4,"name":"%[3]s Văn %s","sex":"male","born":"%[6]d-06-09","ethnicity":1,"marital":4,"residence":1}]`, c.area, i+1, c.family(), name, 1990+i, 1955+i).IDs)
 	}
-	for i, ids := range households[:n] {
-		record(`"kind":"birth","household":"%s","order":1,"place":1,"weight":3100,`+
-			`"child":{"relation":3,"name":"%s Gia %s","sex":"male","born":"2026-03-1%d","ethnicity":1,"residence":1,"mother":"%s"}`, ids[0], family, givenNames[i], i, ids[1])
-		record(`"kind":"death","person":"%s","date":"2026-03-20","place":1`, ids[2])
+	for i, ids := range c.households[:n] {
+		c.recordBirth(i, fmt.Sprint("2026-03-1", i))
+		c.record(`"kind":"death","person":"%s","date":"2026-03-20","place":1`, ids[2])
 	}
 	head := c.page()
 	for _, period := range []string{"2025-12", "2026-01", "2026-02", "2026-03", "2026-Q1"} {
-		form := url.Values{}
-		for _, m := range hiddenField.FindAllStringSubmatch(head.get("/thang/khoa?ky="+period), -1) {
-			form.Add(m[1], html.UnescapeString(m[2]))
-		}
-		head.post("/thang/khoa", form)
-		wantText(c.t, c.enter("", "station report --period "+period), "Đã ký, lần 1")
+		c.sign(head, period, 1)
 	}
 	c.sync()
 	for _, node := range c.province.nodes { // a follower may lag
 		node.awaitOutput(fmt.Sprint("hub report --period 2026-Q1 --station ", c.number), "Đã ký, lần 1")
 	}
+}
+
+func (c *workingCommune) family() string { return []string{"Trần", "Đỗ"}[c.number-1] }
+
+// record records an entry with the formatted JSON fields.
+func (c *workingCommune) record(format string, args ...any) commands.RecordResult {
+	var result commands.RecordResult
+	line := `{"entry":{` + fmt.Sprintf(format, args...) + `},"confirm":[{"rule":"D04","reason":"sổ cũ"}]}`
+	noError(c.t, json.Unmarshal([]byte(c.enter(line, "station record --as lan")), &result))
+	return result
+}
+
+// recordBirth records a son of the woman in the household with index i.
+func (c *workingCommune) recordBirth(i int, day string) commands.RecordResult {
+	ids := c.households[i]
+	return c.record(`"kind":"birth","household":"%s","order":1,"place":1,"weight":3100,`+
+		`"child":{"relation":3,"name":"%s Gia %s","sex":"male","born":"%s","ethnicity":1,"residence":1,"mother":"%s"}`, ids[0], c.family(), givenNames[i], day, ids[1])
+}
+
+// sign signs a period on the head's page, and checks that this gives the edition.
+func (c *workingCommune) sign(head *clerkAtPC, period string, edition int) {
+	c.t.Helper()
+	form := url.Values{}
+	for _, m := range hiddenField.FindAllStringSubmatch(head.get("/thang/khoa?ky="+period), -1) {
+		form.Add(m[1], html.UnescapeString(m[2]))
+	}
+	head.post("/thang/khoa", form)
+	wantText(c.t, c.enter("", "station report --period "+period), fmt.Sprint("Đã ký, lần ", edition))
 }
 
 // documents returns the signed reports and published files of every station and node, by name.
@@ -354,6 +380,11 @@ func (p *workingProvince) documents() map[string]string {
 			public, path := newClerkAtPC(p.t, address), "/chia-se/du-lieu-mo/"+period+".csv"
 			public.waitFor(path)
 			all[fmt.Sprintf("node %d: %s", i+1, path)] = public.get(path)
+		}
+	}
+	for _, line := range p.queries {
+		for i, n := range p.nodes {
+			all[fmt.Sprintf("node %d: %s", i+1, line)] = n.query(line)
 		}
 	}
 	return all
@@ -390,10 +421,14 @@ func (p *workingProvince) update(bundle string) {
 	hub.enter("", "hub release ring 2 3")
 	p.district.updateOnPage(staff)
 	p.district.enter("", "district sync")
+	state := "ready"
+	if p.level == register.MaxLevel() {
+		state = ""
+	}
 	for i, c := range p.communes {
 		c.updateOnPage(heads[i])
 		c.sync()
-		c.waitForLevel(p.level, "ready")
+		c.waitForLevel(p.level, state)
 	}
 	hub.enter("", "hub finalize --stations")
 	p.district.enter("", "district sync")
@@ -520,15 +555,23 @@ func (c *workingCommune) replacePC() {
 	c.powerCut()
 	keylock.Forget(c.keyFile())
 	c.province.nodes[0].enter("", fmt.Sprintf("hub station new-pc %d --stolen no", c.number))
-
-	c.installed = c.releases.machine(c.t, filepath.Join(c.releases.dir, "two"), false)
-	password := strings.TrimSpace(relayPassword)
-	c.enter(c.recoveryCode+"\n"+password+"\n"+password, fmt.Sprintf("recover --station %d --hub %s --listen 127.0.0.1:0", c.number, c.server))
-	key := c.keyFile()
-	c.t.Cleanup(func() { keylock.Forget(key) })
+	c.recoverOnBlankPC()
 	c.start()
 	c.page()
 	c.sync()
+}
+
+// recoverOnBlankPC moves c to a new machine, and recovers its book from the server through which it joined.
+func (c *workingCommune) recoverOnBlankPC() (result recovery.Result) {
+	c.installed = c.releases.machine(c.t, filepath.Join(c.releases.dir, "two"), false)
+	password := strings.TrimSpace(relayPassword)
+	// The port is fixed, because a station that fetches missing records listens again without printing its address.
+	line := fmt.Sprintf("recover --station %d --hub %s --listen %s --json", c.number, c.server, replicationtest.FreeAddress(c.t))
+	out := c.enter(c.recoveryCode+"\n"+password+"\n"+password, line)
+	noError(c.t, json.Unmarshal([]byte(out), &result))
+	key := c.keyFile()
+	c.t.Cleanup(func() { keylock.Forget(key) })
+	return result
 }
 
 func (c *workingCommune) keyFile() string {
