@@ -34,6 +34,10 @@ func (p *province) difference(ctx context.Context, code string, m report.Months,
 
 // subtractEarlier replaces the running totals of d with those of its own period.
 func (p *province) subtractEarlier(ctx context.Context, d *draft) {
+	if d.since == 0 && d.runningAnswer == Yes && d.Months.From > report.YearOf(d.Months.To).From {
+		d.warn("Bảng ghi là số của một kỳ, nên không trừ các kỳ trước. Nếu là số lũy kế, hãy ghi «Lũy kế» ở đầu cột.",
+			"The sheet gives one period's values, so nothing is subtracted. If they are running totals, head their column with \"Lũy kế\".")
+	}
 	if d.since == 0 || d.runningAnswer == No || d.Hold == HoldUnfilled {
 		return
 	}
