@@ -8,6 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"text/tabwriter"
@@ -117,6 +119,10 @@ func (q *saveRequest) Save(c op.Client, send func() ([]byte, error)) error {
 	response, err := send()
 	if err := cmp.Or(err, json.Unmarshal(response, &files)); err != nil {
 		return err
+	}
+	// The folder is not created, because it may be where a drive should be mounted.
+	if _, err := os.Stat(q.Folder); len(files) > 0 && errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("the folder %s does not exist; connect the drive, or create the folder", q.Folder)
 	}
 	names, lines := []string{}, ""
 	for _, file := range files {
