@@ -231,6 +231,12 @@ func (l unitHistory) unitsOn(day population.Date, province string) map[string]Un
 	return units
 }
 
+// RegisteredUnit returns the commune under which a station was registered. That commune may have ended.
+func RegisteredUnit(v *fsm.View, s fsm.StationRow) (Unit, error) {
+	l, err := readUnitHistory(v)
+	return l.nameOf(s.Unit, s), err
+}
+
 // nameOf returns the best available name for a commune that has households but is not in the unit list.
 func (l unitHistory) nameOf(code string, s fsm.StationRow) Unit {
 	if rows := l.table[code]; len(rows) > 0 {

@@ -9,6 +9,7 @@ import (
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
+	"tramxa/replication/district"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/province/borders"
@@ -148,6 +149,14 @@ func TestNewCodeKeepsStationAndOutline(t *testing.T) {
 		}
 		return nil
 	}))
+
+	// A district looks up the station's commune by the old code.
+	roster := district.Roster{Stations: []district.Member{{Station: 1, Unit: "06978"}}}
+	_, err = figures.DescribeDistrict(w.Hub, &roster)
+	w.must(err)
+	if want := (district.Commune{Code: "06978", Kind: "xa", Name: "Ba Chẽ"}); !slices.Contains(roster.Communes, want) {
+		t.Errorf("got the district's communes %+v, want %+v among them", roster.Communes, want)
+	}
 }
 
 // wantBirths checks the births of Ba Chẽ in the fourth quarter.

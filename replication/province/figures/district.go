@@ -57,6 +57,9 @@ func DescribeDistrict(h *hub.Hub, r *district.Roster) ([]byte, error) {
 				r.Communes = append(r.Communes, district.Commune{Code: c.Code, Name: c.Name, Kind: c.Kind, Phone: phone})
 			}
 		}
+		if err := addEndedCommunes(v, r); err != nil {
+			return err
+		}
 		all, err := outlinesOn(v, land)
 		for _, s := range all {
 			if own[s.Code] {
@@ -70,6 +73,23 @@ func DescribeDistrict(h *hub.Hub, r *district.Roster) ([]byte, error) {
 		return nil, err
 	}
 	return json.Marshal(shapes)
+}
+
+// addEndedCommunes adds the stations' communes that a merger has ended. A district knows no border changes, so
+// it counts each station under the code with which it was registered.
+func addEndedCommunes(v *fsm.View, r *district.Roster) error {
+	for _, m := range r.Stations {
+		if slices.ContainsFunc(r.Communes, func(c district.Commune) bool { return c.Code == m.Unit }) {
+			continue
+		}
+		u, err1 := borders.RegisteredUnit(v, fsm.StationRow{Unit: m.Unit, Name: m.Name})
+		phone, err2 := submissions.Phone(v, cmp.Or(m.Commune, m.Unit))
+		if err := cmp.Or(err1, err2); err != nil {
+			return err
+		}
+		r.Communes = append(r.Communes, district.Commune{Code: u.Code, Name: u.Name, Kind: u.Kind, Phone: phone})
+	}
+	return nil
 }
 
 // fullCalendar returns the province's calendar, with the circulars' deadline as the rule for the months
