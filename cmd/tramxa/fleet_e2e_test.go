@@ -139,8 +139,10 @@ func TestFleetRanksPlantedTroubles(t *testing.T) {
 			inJSON, inText, onPage = "", "unknown", "chưa rõ"
 		}
 		exported := table[i+1][len(table[0])-1]
-		if list[i].System != inJSON || !strings.HasSuffix(text[i+1], inText) || !strings.Contains(rows[i], onPage) || exported != onPage {
-			t.Errorf("station %s: got the system %q, the line %q, the row %s and the cell %q, want %q", number, list[i].System, text[i+1], rows[i], exported, onPage)
+		line := regexp.MustCompile(`(?m)^system ` + regexp.QuoteMeta(inText) + `:.*`).FindString(strings.Join(text, "\n"))
+		_, stations, _ := strings.Cut(line, ":")
+		if list[i].System != inJSON || !slices.Contains(strings.Fields(stations), number) || !strings.Contains(rows[i], onPage) || exported != onPage {
+			t.Errorf("station %s: got the system %q, the line %q, the row %s and the cell %q, want %q", number, list[i].System, line, rows[i], exported, onPage)
 		}
 		if page := browser.get("/tram/" + number); !strings.Contains(page, p.vi) {
 			t.Errorf("got the page of station %s without %q", number, p.vi)

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"maps"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -153,7 +155,7 @@ func Stations(std cliout.Stdio) *cobra.Command {
 
 func showStations(w io.Writer, list []fleet.Station) error {
 	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
-	fmt.Fprintln(t, "station\tunit\tname\tlast contact\trecords\twaiting\tstate\tsystem")
+	fmt.Fprintln(t, "station\tunit\tname\tlast contact\trecords\twaiting\tstate")
 	var hints []string
 	for _, s := range fleet.ByRank(list) {
 		state := cmp.Or(s.Problems(), "ok")
@@ -168,8 +170,7 @@ func showStations(w io.Writer, list []fleet.Station) error {
 			state = "never seen"
 		}
 		name := cmp.Or(s.Name, s.UnitName)
-		system := cmp.Or(s.System, "unknown")
-		fmt.Fprintf(t, "%d\t%s\t%s\t%s\t%d\t%d\t%s\t%s\n", s.Station, s.Unit, name, cliout.ShortTime(s.LastContact.Round(time.Second)), s.Watermark, s.Waiting, state, system)
+		fmt.Fprintf(t, "%d\t%s\t%s\t%s\t%d\t%d\t%s\n", s.Station, s.Unit, name, cliout.ShortTime(s.LastContact.Round(time.Second)), s.Watermark, s.Waiting, state)
 		if s.Level == fleet.Bad || s.Level == fleet.Warn || s.Has(fleet.Unchecked, fleet.DistrictCutOff, fleet.Problem(stations.Silent)) {
 			hints = append(hints, strings.TrimSpace(fmt.Sprintf("station %d: %s %s", s.Station, s.Findings[0].Advice, s.Call.Phone)))
 			for _, f := range s.Findings[1:] {
@@ -177,8 +178,25 @@ func showStations(w io.Writer, list []fleet.Station) error {
 			}
 		}
 	}
-	for _, line := range hints {
+	for _, line := range append(hints, systemLines(list)...) {
 		fmt.Fprintln(t, line)
 	}
 	return t.Flush()
+}
+
+// systemLines lists the stations by operating system, if any has reported one. The systems are not a column,
+// because scripts take the rest of a station's line for its state.
+func systemLines(list []fleet.Station) (lines []string) {
+	if !slices.ContainsFunc(list, func(s fleet.Station) bool { return s.System != "" }) {
+		return nil
+	}
+	stations := make(map[string][]string)
+	for _, s := range list {
+		system := cmp.Or(s.System, "unknown")
+		stations[system] = append(stations[system], fmt.Sprint(s.Station))
+	}
+	for _, system := range slices.Sorted(maps.Keys(stations)) {
+		lines = append(lines, fmt.Sprintf("system %s: %s", system, strings.Join(stations[system], " ")))
+	}
+	return lines
 }
