@@ -146,6 +146,7 @@ func TestAClosedPhoneKeepsOnlyUnsentRows(t *testing.T) {
 	h.tap("Mở giấy mời")
 	h.shows("Máy đã ghép với trạm")
 	w.both(h, func() bool { return strings.Contains(h.text(), "Hộ dân") })
+	w.byHub(h)
 	if got := w.children(); !slices.Equal(got, []string{"Bé Hai", "Bé Một"}) {
 		t.Errorf("the station has %q", got)
 	}
@@ -184,6 +185,7 @@ func TestUnsentRowsSurviveNewKeys(t *testing.T) {
 	invite(w.number+1, "Máy này đang có sổ")
 	invite(w.number, "Máy đã ghép với trạm")
 	w.both(h, func() bool { return strings.Contains(h.text(), "Hộ dân") })
+	w.byHub(h) // the book can arrive before the station has the rows, or the phone their statuses
 	if got, want := w.children(), []string{"Bé Hai", "Bé Một"}; !slices.Equal(got, want) {
 		t.Errorf("got the rows %q, want %q", got, want)
 	}

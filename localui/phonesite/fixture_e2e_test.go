@@ -277,7 +277,12 @@ func (w *fixture) byHub(h *thumb) {
 	h.tap("Gửi")
 	h.title("Gửi cho trạm")
 	w.both(h, func() bool {
-		one := w.post.Phones().List()[0]
-		return h.kept("numbers", "letter") == fmt.Sprint(one.Up) && h.kept("after", "got") == fmt.Sprint(one.Down)
+		up, down := h.kept("numbers", "letter"), h.kept("after", "got")
+		for _, one := range w.post.Phones().List() { // unused invitations are listed too, in any order
+			if up == fmt.Sprint(one.Up) && down == fmt.Sprint(one.Down) {
+				return true
+			}
+		}
+		return false
 	})
 }
