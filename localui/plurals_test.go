@@ -24,6 +24,9 @@ var (
 
 	// neverOne lists the placeholders that hold a name or a limit.
 	neverOne = []string{"code", "form", "kind", "login", "max", "min", "name", "period", "place", "source", "what", "who", "year"}
+
+	// released lists the texts that a command also prints, and that scripts match as released.
+	released = []string{"hubrounds.covers"}
 )
 
 func TestEnglishCountsHaveASingular(t *testing.T) {
@@ -41,7 +44,7 @@ func TestEnglishCountsHaveASingular(t *testing.T) {
 		}
 		for key, text := range texts {
 			for _, m := range fixedPlural.FindAllStringSubmatch(text, -1) {
-				if !slices.Contains(neverOne, m[1]) {
+				if !slices.Contains(neverOne, m[1]) && !slices.Contains(released, key) {
 					t.Errorf("%s: %s: got %q, want the noun as {%s|singular|plural}", path, key, m[0], m[1])
 				}
 			}
