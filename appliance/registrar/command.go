@@ -81,7 +81,7 @@ type Command struct {
 	// AskYear is like AskPlace for rules.LastJanuaryRule.
 	AskYear bool
 	// CompleteBirths applies entail.Birth, for callers that have no form to propose its values.
-	// If the rules object to the result, the births are taken as given.
+	// If the rules object to the result, the births are taken as given, but with the mother's residence.
 	CompleteBirths bool
 	// Consequences adds the entries of entail.After. Scripts must ask for them, because those of earlier releases
 	// send such entries themselves, and rely on the sequence numbers.
@@ -94,6 +94,8 @@ type Command struct {
 	original *journal.Envelope // envelope of a replayed command (see Replayer); nil for a new one
 	planned  uint64            // for an annulment of UndoOperation: the newest record that its plan has seen
 	month    population.Period // for the amendments of ReturnToSignedMonth and CountInOwnYear: the month in which they count
+
+	onlyResidence bool // the rules have objected to another value that CompleteBirths derives
 }
 
 // PlaceholderID returns a placeholder for the n-th id (starting at 1) that the command mints.

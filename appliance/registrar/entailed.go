@@ -68,5 +68,6 @@ func entailedLike(e, was population.Entry) population.Entry {
 	birth.Order = cmp.Or(birth.Order, recorded.Order)
 	birth.Child.Father = cmp.Or(birth.Child.Father, recorded.Child.Father)
 	birth.Child.Relation = cmp.Or(birth.Child.Relation, recorded.Child.Relation)
+	birth.Child.Residence = cmp.Or(birth.Child.Residence, recorded.Child.Residence)
 	return birth
 }

@@ -32,6 +32,7 @@ func TestEntail(t *testing.T) {
 			e.Members = e.Members[:2]
 		}
 		e.Members[0].Marital, e.Members[1].Marital = population.Married, population.Married
+		e.Members[1].Residence = population.ResPresent
 		return s.MustConfirm(2, "test", e).IDs
 	}
 	born := func(home []population.ID, name string, order uint8) (e population.Birth) {
@@ -48,8 +49,9 @@ func TestEntail(t *testing.T) {
 	if e := born(second, "Lê Minh Quân", 4); e.Order != 4 {
 		t.Errorf("got the order %d, want the given 4", e.Order)
 	}
-	if e := born(open(3, 2015), "Cao Gia Bảo", 0); e.Child.Father != 0 {
-		t.Errorf("got the father %v, want none, because the rules would ask about his age", e.Child.Father)
+	if e := born(open(3, 2015), "Cao Gia Bảo", 0); e.Child.Father != 0 || e.Child.Residence != population.ResPresent {
+		t.Errorf("got the father %v and the residence %d, want no father, because the rules would ask about his age, and the mother's residence",
+			e.Child.Father, e.Child.Residence)
 	}
 
 	on = on.AddDays(5)

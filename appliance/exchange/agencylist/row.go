@@ -158,14 +158,14 @@ func unit(r *row) string {
 }
 
 func resident(r *row) string {
-	if r.person.Residence == population.ResLongTerm {
+	if r.v.ResidenceOf(r.person) == population.ResLongTerm {
 		return ""
 	}
 	return address(r)
 }
 
 func lodger(r *row) string {
-	if r.person.Residence != population.ResLongTerm {
+	if r.v.ResidenceOf(r.person) != population.ResLongTerm {
 		return ""
 	}
 	return address(r)

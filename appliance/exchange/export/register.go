@@ -112,6 +112,7 @@ func write(v *register.View, out tablewriter.Writer, extras ...extra) (persons i
 					return persons, nil, err
 				}
 				member = *p.AsMember()
+				member.Residence = v.ResidenceOf(p)
 				cells = appendLine(cells[:0], v, a, h, i+1, &member)
 				for _, x := range used {
 					cells = append(cells, x.cells(p)...)

@@ -131,7 +131,7 @@ func (u *unit) add(f *family, m *member, how Choice) {
 			m.item.Changes = append(m.item.Changes, Change{Column: columnmap.ColMother, New: mother.Name})
 		}
 		e := u.completeBirth(f, m)
-		m.Father, order = e.Child.Father, e.Order
+		m.Father, m.Residence, order = e.Child.Father, e.Child.Residence, e.Order
 		s.repair = func(found rules.Finding) bool {
 			if found.Field == "child.father" && m.Father != 0 {
 				m.Father = 0

@@ -89,7 +89,11 @@ func (u *unit) planValues(f *family, m *member) {
 		u.drop(DroppedValue{Line: m.line, Column: columnmap.ColBorn, Written: m.Born.Vi(), Reason: columnmap.AfterBook})
 		m.Born = population.Date{}
 	}
-	list := rowmatch.Compare(p.Facts, m.Facts)
+	known := p.Facts
+	if known.Residence == 0 && m.Residence != 0 && m.Residence == u.v.ResidenceOf(p) { // as the station's own export has it
+		known.Residence = m.Residence
+	}
+	list := rowmatch.Compare(known, m.Facts)
 	stays := m.state == rowKnown && m.placed && p.Household() == f.id
 	h := u.houses[f.id]
 	sameHead := stays && f.headed && (h == nil || !h.related)

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/population"
+	"tramxa/appliance/register/entail"
 )
 
 // MaxRows is the maximum number of persons in one form. Their entries and the household's entry
@@ -102,6 +103,9 @@ func (rd *Parser) all(e population.Entry) []population.Entry {
 	if b, ok := e.(population.Birth); ok && b.Child.Name != "" && population.IsUnnamed(b.Child.Name) && strings.Contains(b.Child.Name, " ") {
 		b.Child.Name = cmp.Or(population.Placeholder(b.Child.Sex), b.Child.Name) // "Trai" or "Gái" stays, for the rules to compare with the sex
 		e = b
+	}
+	if b, ok := e.(population.Birth); ok {
+		e = entail.Residence(rd.sub.V, b)
 	}
 	if rd.finish != nil {
 		list, names := rd.finish(e)

@@ -14,8 +14,8 @@ type Book interface {
 	kin.Residents
 }
 
-// Birth returns e with the father, the birth order and the relation to the head that follow from its mother. It keeps
-// the values that e has, and leaves uncertain ones empty. father is the name that the source gives, or "".
+// Birth returns e with the father, the birth order, the relation to the head and the residence that follow from its mother.
+// It keeps the values that e has, and leaves uncertain ones empty. father is the name that the source gives, or "".
 // earlier lists the mother's children who precede this one and are not in the register yet.
 func Birth(b Book, e population.Birth, father string, earlier ...timeline.PlannedChild) population.Birth {
 	mother := b.Person(e.Child.Mother)
@@ -36,6 +36,19 @@ func Birth(b Book, e population.Birth, father string, earlier ...timeline.Planne
 		case population.RelChild, population.RelInLaw:
 			e.Child.Relation = population.RelGrandchild
 		}
+	}
+	return Residence(b, e)
+}
+
+// Residence is the part of [Birth] that gives the child its mother's residence, unless e has one. It is for callers
+// whose user has already confirmed the other values.
+//
+// The forms count the newborns of usual residents only. So the baby of a daughter who has come home for three months
+// to give birth is a visitor like her, and counts in the commune where she lives. Without a mother in the
+// register, the residence stays unknown, and the baby counts here.
+func Residence(b Book, e population.Birth) population.Birth {
+	if mother := b.Person(e.Child.Mother); mother != nil && e.Child.Residence == 0 {
+		e.Child.Residence = mother.Residence
 	}
 	return e
 }

@@ -1,4 +1,4 @@
-// Package entail derives from the register what an event implies: a newborn's father and birth order, a widowhood,
+// Package entail derives from the register what an event implies: a newborn's father, birth order and residence, a widowhood,
 // and the wedding of a spouse who arrives. Forms, slips, phones, lists, certificates, imports and commands all use it, so an
 // event yields the same entries by each of them. Package kin finds spouses and successors.
 //

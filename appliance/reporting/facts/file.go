@@ -16,7 +16,7 @@ import (
 
 // Version identifies the layout and the meaning of the rows. It must change whenever the same register
 // would give other facts, so that stored ones are derived again.
-const Version = 7
+const Version = 8
 
 // ErrFile means that stored facts are damaged or of another version, and must be derived again.
 var ErrFile = errors.New("stored facts are damaged or of another version")

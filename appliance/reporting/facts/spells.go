@@ -88,7 +88,7 @@ func (d *deriver) traits(now, then *population.Person, per population.Period) Tr
 	small := func(n int) uint8 { return uint8(min(n, math.MaxUint8)) }
 	return Traits{
 		Born: now.Born, Sex: knownSex(now.Sex),
-		Ethnicity: then.Ethnicity, Education: then.Education, Residence: then.Residence, Relation: then.Relation,
+		Ethnicity: then.Ethnicity, Education: then.Education, Residence: d.v.ResidenceOf(then), Relation: then.Relation,
 		Children: small(children.Total), Sons: small(children.Sons), Daughters: small(children.Daughters),
 		Flags: when(then.Insurance != "", Insured) | when(then.Number != "", Numbered) | when(children.Known, ChildrenKnown),
 	}

@@ -246,9 +246,9 @@ func (c *commune) add(e model.Entry) *model.Entry {
 // A row is a living person in a station's book.
 type row struct{ id, area, household string }
 
-// rows returns the station's living persons by name.
+// rows returns the station's living persons by name, visitors too.
 func (c *commune) rows() map[string][]row {
-	q := url.Values{"question": {`{"version":1,"subject":"persons"}`}, "list": {"true"}, "show": {"name", "id", "area", "household"}, "purpose": {"work"}, "as": {head}}
+	q := url.Values{"question": {"subject=persons&residence=1,2,3,4,5,unknown"}, "list": {"true"}, "show": {"name", "id", "area", "household"}, "purpose": {"work"}, "as": {head}}
 	var list struct{ Rows [][]string }
 	check(json.Unmarshal(c.command("GET /v1/query?"+q.Encode(), nil), &list))
 	rows := make(map[string][]row)

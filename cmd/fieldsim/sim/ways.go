@@ -178,7 +178,7 @@ type object = map[string]any
 func (t *turn) commandEntry(e model.Entry) object {
 	at := t.place(e)
 	day := e.Day.Format(time.DateOnly)
-	member := object{"name": e.Person.Name, "sex": sexOf(e.Person), "relation": json.Number(otherRelation), "residence": 1}
+	member := object{"name": e.Person.Name, "sex": sexOf(e.Person), "relation": json.Number(otherRelation)}
 	entry := object{"person": at.id, "date": day}
 	switch e.Kind {
 	case model.Birth:
@@ -186,6 +186,7 @@ func (t *turn) commandEntry(e model.Entry) object {
 		entry = object{"household": t.householdID(at), "child": member, "order": json.Number(cmp.Or(e.Value, "1"))}
 	case model.Arrival:
 		member["born"], member["number"] = e.Person.Born.Format(time.DateOnly), e.Person.Number
+		member["residence"] = 1
 		entry = object{"household": t.householdID(at), "member": member, "date": day, "from": outside}
 	case model.Departure:
 		entry = object{"household": t.householdID(at), "persons": []string{at.id}, "date": day, "to": outside}

@@ -31,7 +31,7 @@ func (c *Commune) deliver(mother *Person, day time.Time) {
 	order := len(mother.children)
 	row := c.write(1, h, mother, "child.name", p.Name, "child.sex", sexOf(p), "child.born", c.written(day), "order", itoa(order))
 	if c.detail != nil {
-		p.details = &details{ethnicity: h.Area.Ethnicity, residence: Present}
+		p.details = &details{ethnicity: h.Area.Ethnicity, residence: mother.resident().Residence}
 		row.Values["child.ethnicity"] = itoa(ethnicityCodes[h.Area.Ethnicity])
 	}
 	c.count(p, day, "birth", "birth order "+itoa(min(order, 3)))

@@ -274,7 +274,7 @@ func (s *a0Source) lines(id population.ID) (lines []a0.Person, people []*populat
 func (s *a0Source) person(p *population.Person, home population.ID) a0.Person {
 	line := a0.Person{Number: subjectNumber(p, true), Name: p.Name, Sex: s.Sex(p.Sex), Born: p.Born.Vi(),
 		Ethnicity: s.Code("ethnicity", p.Ethnicity), Education: s.Code("education", p.Education), Marital: s.Code("marital", p.Marital),
-		Residence: s.Code("residence", p.Residence), Left: p.Household() != home, New: s.known.of(population.TypePerson, p.ID)}
+		Residence: s.Code("residence", s.book.ResidenceOf(p)), Left: p.Household() != home, New: s.known.of(population.TypePerson, p.ID)}
 	if p.Stays[len(p.Stays)-1].Household == home {
 		line.Relation = s.Code("relation", p.Relation)
 	}

@@ -124,7 +124,7 @@ func (s *Pages) HouseholdData(book *register.View, v *localui.Visit, h *populati
 	for i, id := range lines {
 		if p := book.Person(id); p != nil && p.Household() == h.ID {
 			people = append(people, p)
-			row := rowOfSheet(v.Localizer, p, i+1, h.Head, today, paper)
+			row := rowOfSheet(v.Localizer, book, p, i+1, h.Head, today, paper)
 			row.Events = menuOf(p)
 			b.Rows = append(b.Rows, row)
 		}
@@ -155,9 +155,9 @@ func (s *Pages) HouseholdData(book *register.View, v *localui.Visit, h *populati
 	return b, nil
 }
 
-func rowOfSheet(w localui.Localizer, p *population.Person, no int, head population.ID, today population.Date, whole bool) sheetRow {
+func rowOfSheet(w localui.Localizer, book *register.View, p *population.Person, no int, head population.ID, today population.Date, whole bool) sheetRow {
 	row := sheetRow{PersonLine: w.PersonLine(p, today), No: no, ID: p.ID, Ethnicity: w.Code("ethnicity", p.Ethnicity),
-		Education: w.Code("education", p.Education), Marital: w.Code("marital", p.Marital), Residence: w.Code("residence", p.Residence)}
+		Education: w.Code("education", p.Education), Marital: w.Code("marital", p.Marital), Residence: w.Code("residence", book.ResidenceOf(p))}
 	row.Head = p.ID == head
 	row.Insurance = subjectNumber(p, whole)
 	return row

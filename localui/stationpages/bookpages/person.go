@@ -73,6 +73,8 @@ func (s *Pages) personData(book *register.View, v *localui.Visit, p *population.
 	for _, f := range population.PersonFields() {
 		switch {
 		case f == population.FieldName, f == population.FieldBorn, f == population.FieldRelation, f.IsKin(): // shown apart
+		case f == population.FieldResidence:
+			add("f."+f.Key(), v.Code("residence", book.ResidenceOf(p)))
 		case f.IsIdentifier():
 			add("f."+f.Key(), codelist.FieldText(p.AsMember(), f, v.Lang))
 		default:

@@ -51,6 +51,9 @@ func EntryDetails(w localui.Localizer, v *register.View, e population.Entry) str
 		if e.MotherName != "" {
 			add(w.Text("says.mother", "name", e.MotherName))
 		}
+		if e.Child.IsVisitor() { // explains why the reports omit the birth
+			add(w.Code("residence", e.Child.Residence))
+		}
 		add(w.Code("birth_place", e.Place))
 		if e.Weight != 0 {
 			add(w.Text("says.weight", "n", w.Num(int(e.Weight))))

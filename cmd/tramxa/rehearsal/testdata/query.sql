@@ -23,10 +23,6 @@ CREATE INDEX ON resident (id, month);
 ALTER TABLE resident ADD relisted bool DEFAULT false;
 UPDATE resident r SET relisted = true FROM replaced WHERE replaced.book = r.book AND replaced.month <= r.month;
 
--- The slip has no column for a newborn's residence.
-UPDATE resident SET residence = 0 WHERE NOT relisted AND id IN (SELECT id FROM event WHERE kind = 'birth');
-UPDATE event SET residence = 0 WHERE id IN (SELECT id FROM event WHERE kind = 'birth');
-
 -- Nobody has said how many children a woman has if her marital status is blank, or if she arrived married and has had none with her.
 UPDATE resident r SET sons = NULL, daughters = NULL
 WHERE marital = 0 OR NOT relisted AND id IN (SELECT id FROM event WHERE kind = 'arrival' AND marital > 1 AND sons + daughters = 0)
