@@ -94,7 +94,7 @@ func (c *Country) Settle(records map[PersonRef]*Record, candidates [][2]PersonRe
 	}
 	for _, p := range candidates {
 		if p := pairOf(p[0], p[1]); p[0].Station != p[1].Station && records[p[0]] != nil && records[p[1]] != nil {
-			s.pairs[p] = match.WeighPair(records[p[0]].Match(), records[p[1]].Match())
+			s.pairs[p] = weighPair(records[p[0]].Match(), records[p[1]].Match())
 		}
 	}
 	s.run()

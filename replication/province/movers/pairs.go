@@ -157,11 +157,22 @@ func (l *Matcher) weigh(ctx context.Context, r registers, candidates map[pair]bo
 		if x == nil || y == nil {
 			continue // its book is read later in this pass
 		}
-		if w := match.WeighPair(withKin(a, x), withKin(b, y)); x.ID == y.ID || w.Has(match.NumberSame) || w.Similarity(amongNamed) >= match.MatchThreshold {
+		if w := weighPair(withKin(a, x), withKin(b, y)); x.ID == y.ID || w.Has(match.NumberSame) || w.Similarity(amongNamed) >= match.MatchThreshold {
 			l.pairs[p] = w
 		}
 	}
 	return nil
+}
+
+// weighPair is like match.WeighPair, but reads 1 January as a year alone, because offices write it for an unknown day.
+// Two men called Nguyễn Văn Hùng, both written as born on 1 January 1950, share no more than a name and a year.
+func weighPair(a, b match.Person) match.PairEvidence {
+	for _, p := range []*match.Person{&a, &b} {
+		if p.Born.Month == 1 && p.Born.Day == 1 {
+			p.Born = population.Date{Year: p.Born.Year}
+		}
+	}
+	return match.WeighPair(a, b)
 }
 
 func withKin(book *register.View, p *population.Person) match.Person {

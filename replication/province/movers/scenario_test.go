@@ -210,6 +210,21 @@ func TestUnmatchedArrival(t *testing.T) {
 	}
 }
 
+func TestMoverIsNotTakenForAResidentOfHerNameAndYear(t *testing.T) {
+	for _, born := range []population.Date{{Year: 1980}, {Year: 1980, Month: 1, Day: 1}} {
+		s := newScenario(t)
+		facts := woman("Khuất Thị Xoan", "")
+		facts.Born = born
+		s.enter(2, facts, "")
+		s.leave(1, s.enter(1, facts, ""), "phuong ben trang")
+
+		s.expect(1, 0, 2)
+		if coming := s.only(2, unmatched.Coming); len(coming.Theirs) != 1 {
+			t.Errorf("born %s: got %+v, want the mover handed over", born, coming)
+		}
+	}
+}
+
 func TestAllStationsOfAMergedCommuneAreAsked(t *testing.T) {
 	s := newScenario(t)
 	must(borders.Apply(t.Context(), s.Hub, staff.AtConsole, borders.Request{Kind: borders.Merge, Day: "2026-07-01", From: []string{"99002", "99003"}, To: "99002"}))
