@@ -25,7 +25,7 @@ type Scope uint8
 const (
 	Anyone            Scope = iota // as in the list of a clinic or another office
 	MostlyResidents                // as in the station's own lists; a name suffices where a namesake is improbable
-	PresumedResidents              // as in a script, which cannot ask; a name also suffices if nearly all rows are found
+	PresumedResidents              // as in a script, which cannot ask; a name with a year or an age also suffices if nearly all rows are found
 	OnlyResidents                  // as the user has confirmed; a name suffices
 )
 
@@ -72,8 +72,7 @@ func (m *matching) learnCommunes(rows []int) map[string]tally {
 			t.rows++
 			t.found += count(person != 0)
 		}
-		strong := e.number == agrees || e.day == agrees || e.house == agrees && e.place == agrees || e.kin == agrees && m.hasNamedRelative(r, e.at)
-		if m.out[i].Verdict == Sure && strong && !proven[person] {
+		if m.out[i].Verdict == Sure && m.rulesOutNamesake(r, e) && !proven[person] {
 			t.proven++
 			proven[person] = true
 		}
@@ -86,6 +85,18 @@ func (m *matching) learnCommunes(rows []int) map[string]tally {
 		}
 	}
 	return tallies
+}
+
+// rulesOutNamesake reports whether more than name, year of birth and hamlet agree. A stranger from another
+// commune can share those three.
+func (m *matching) rulesOutNamesake(r Row, e evidence) bool {
+	if e.number == agrees || e.day == agrees {
+		return true
+	}
+
+	sameHome := e.house == agrees && e.place == agrees
+	sameFamily := e.kin == agrees && m.hasNamedRelative(r, e.at)
+	return sameHome || sameFamily
 }
 
 // doubtNamesakes gives the final verdict on rows without a household. Until then, a verdict says only that
@@ -108,30 +119,40 @@ func (m *matching) doubtNamesakes(rows []int) {
 // doubt returns why row i may describe a namesake of its person, or 0.
 func (m *matching) doubt(i int, scope Scope, tallies map[string]tally, list census) Doubt {
 	r, e := m.row(i), m.chosen[i]
-	if e.number == agrees {
-		return 0
-	}
 	own := m.Commune.isOwn(r.Address)
-	commune := territory.CommuneIn(r.Address)
-	t := tallies[commune]
-	rows := list.parts[part{commune: commune}].rows
-	unlikely := list.namesakeUnlikely()
-	residents := scope == OnlyResidents || scope == PresumedResidents && list.listsResidents()
-	// A list of residents names their commune in more than a few of its rows.
-	presumed := residents && (rows > fewRows || rows == list.rows)
-	unknown := own == population.Maybe && commune != "" && scope != OnlyResidents && !presumed
-	located := own == population.Yes || commune == "" && r.Area != 0 || list.confirmsHamlet(r)
-	// A namesake may be the only row of her commune, so finding her does not show that the commune is this one.
-	inHamlet := e.place == agrees && (!unknown || located || t.proven >= 2 ||
-		2*t.found >= t.rows && (e.supported() || unlikely && 2*rows >= list.rows))
-	byHamlet := inHamlet && m.out[i].Verdict == Sure && (located || unlikely)
-	byName := residents || scope != Anyone && unlikely
 	switch {
+	case e.number == agrees:
+		return 0
 	case e.number == against || e.card == against:
 		return OtherNumber
 	case own == population.No:
 		return OtherCommune
-	case e.kin == agrees && m.hasNamedRelative(r, e.at), e.house == agrees && (inHamlet || r.Hamlet == "" && !unknown):
+	case e.kin == agrees && m.hasNamedRelative(r, e.at):
+		return 0
+	}
+
+	// Find out whether the row's commune is this one. A list of residents names their commune in more than a few of its rows.
+	commune := territory.CommuneIn(r.Address)
+	rows := list.parts[part{commune: commune}].rows
+	residents := scope == OnlyResidents || scope == PresumedResidents && list.listsResidents()
+	presumed := residents && (rows > fewRows || rows == list.rows)
+	unknown := own == population.Maybe && commune != "" && scope != OnlyResidents && !presumed
+
+	// Do the same for its hamlet. A namesake may be the only row of her commune, so finding her does not show that
+	// the commune is this one.
+	t, unlikely := tallies[commune], list.namesakeUnlikely()
+	located := own == population.Yes || commune == "" && r.Area != 0 || list.confirmsHamlet(r)
+	shownByOthers := t.proven >= 2 || 2*t.found >= t.rows && (e.supported() || unlikely && 2*rows >= list.rows)
+	inHamlet := e.place == agrees && (!unknown || located || shownByOthers)
+
+	// Each area has a household 7, so that number without a place also needs the year of birth.
+	sameYear := e.born == agrees || r.Aged && e.plausible
+	numberSuffices := r.Hamlet == "" && !unknown && (sameYear || len(m.addressed(&r, silent)) == 1)
+	byHousehold := e.house == agrees && (inHamlet || numberSuffices)
+	byHamlet := inHamlet && !r.WeakHamlet && m.out[i].Verdict == Sure && (located || unlikely)
+	byName := scope == OnlyResidents || residents && sameYear || scope != Anyone && unlikely
+	switch {
+	case byHousehold:
 		return 0
 	case unknown && !inHamlet:
 		return UnknownCommune

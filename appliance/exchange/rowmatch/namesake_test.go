@@ -42,6 +42,8 @@ func TestDoubts(t *testing.T) {
 		{row: rowmatch.Row{Insurance: "6420000002", Address: "xã Ia Hrung"}},
 		{row: rowmatch.Row{Born: year}, scope: rowmatch.OnlyResidents},
 		{row: rowmatch.Row{Born: year}, want: rowmatch.NameOnly},
+		{row: rowmatch.Row{Born: year, Hamlet: "Tân Lập", WeakHamlet: true}, want: rowmatch.NameOnly},
+		{row: rowmatch.Row{House: house}, want: rowmatch.NameOnly}, // another area has a household 7 too
 		{row: rowmatch.Row{Born: population.Date{Year: 1955, Month: 1, Day: 1}}, want: rowmatch.NameOnly},
 		{row: rowmatch.Row{Born: year, Head: "Tạ Thị Hoa"}, want: rowmatch.NameOnly},
 		{row: rowmatch.Row{Born: year, Spouse: "An"}, want: rowmatch.NameOnly},

@@ -32,6 +32,9 @@ type Row struct {
 	Hamlet  string
 	Area    uint32
 	House   population.HouseholdNumber
+	// WeakHamlet says that Hamlet helps to choose among namesakes, but does not prove who the person is. The
+	// hamlet of an arrival, for example, is only where she goes.
+	WeakHamlet bool
 
 	// Group identifies the row's household in a list of whole households, whose rows must be
 	// adjacent. It is 0 in other lists.
@@ -43,6 +46,8 @@ type Row struct {
 	Known population.ID
 	// Fits reports whether the row can be about a person of that sex and age. It may be nil.
 	Fits func(population.Sex, population.Date) bool
+	// Aged says that the row gives an age, which Fits checks.
+	Aged bool
 }
 
 // A Verdict says how certain a match is.

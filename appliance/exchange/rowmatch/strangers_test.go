@@ -1,6 +1,7 @@
 package rowmatch_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -33,6 +34,41 @@ func TestScriptsTakeResidentsByNameAndYear(t *testing.T) {
 			if got := countTrue(read(slices.Concat(rows, slices.Repeat(stranger, strangers)))); got != want {
 				t.Errorf("%s with %d strangers: got %d rows taken, want %d", name, strangers, got, want)
 			}
+		}
+
+		// Being the only bearer of a name is no evidence in a list that has outsiders.
+		unaged := slices.Clone(rows)
+		for i := range unaged {
+			unaged[i].Born = population.Date{}
+		}
+		if got := countTrue(read(slices.Concat(unaged, stranger))); got != 0 {
+			t.Errorf("%s with names alone: got %d rows taken, want 0", name, got)
+		}
+	}
+}
+
+func TestRoundChecksAgeAndName(t *testing.T) {
+	b := bookWithHoa(t)
+	var hoa population.ID
+	b.View(func(v *register.View) { hoa = population.PersonsNamed(v, "Tạ Thị Hoa")[0] })
+
+	const byAge = "Họ và tên;Tuổi;Thôn;Ngày khám\nTạ Thị Hoa;%s;Tân Lập;15/10/2026\n"
+	byID := "Mã;Họ và tên;Ngày khám\n" + hoa.String() + ";%s;15/10/2026\n"
+	for _, tt := range []struct {
+		layout, cell string
+		rejected     int
+	}{
+		{byAge, "71", 0},
+		{byAge, "34", 1},
+		{byID, "Tạ Thị Hoa", 0},
+		{byID, "TA THI HOA", 0},
+		{byID, "", 0},
+		{byID, "Lê Văn An", 1},
+	} {
+		file := fmt.Sprintf(tt.layout, tt.cell)
+		got := must(roundfile.Import(t.Context(), b.actions, officer, b.round, "kham.csv", must(tablereader.Read(strings.NewReader(file)))))
+		if len(got.Rejected) != tt.rejected {
+			t.Errorf("%s: got %+v, want %d rows rejected", file, got.Rejected, tt.rejected)
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/fieldwork/round"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/kin"
 	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
 )
@@ -31,8 +32,9 @@ func personsOf(g *columnmap.AnswerGrid, today population.Date) []*person {
 			maySwap := g.AssumesMonthFirst(columnmap.ColBorn) && m.Born.Exact() && m.Born.Day <= 12
 			persons[i] = &person{rowmatch.Row{Name: m.Name, Sex: m.Sex, Born: m.Born, Number: m.Number, Insurance: m.Insurance,
 				Head: p.Head, Address: p.Address, Hamlet: cmp.Or(p.Hamlet, territory.HamletIn(p.Address)), Area: p.Area, House: p.Number}, maySwap}
-			if m.Name == "" {
+			if m.Name == "" || m.Born.IsZero() {
 				persons[i].Fits = ageCheck(g, g.Rows[i], p, today)
+				persons[i].Aged = persons[i].Fits != nil
 			}
 		}
 	}
@@ -54,6 +56,32 @@ func ageCheck(g *columnmap.AnswerGrid, r columnmap.GridRow, p columnmap.Person, 
 	return func(_ population.Sex, born population.Date) bool {
 		return eventlist.Party{Age: age, HasAge: true}.FitsAge(born, today)
 	}
+}
+
+// checkName rejects a row of an exported roll whose id is one person's and whose name is another's. That happens when
+// somebody sorts the names without the ids, or copies a row to add a person.
+func (t *table) checkName(v *register.View, r columnmap.GridRow, one *row) {
+	column := t.index(columnmap.ColName)
+	hasWholeNames := column >= 0 && t.index(columnmap.ColGiven) < 0
+	if !hasWholeNames || t.index(columnmap.ColRollID) < 0 {
+		return
+	}
+	p := v.Person(one.subject)
+	if p == nil || t.Round.Households { // a household's head may have changed since the export
+		return
+	}
+
+	name := t.grid.Cell(r, column)
+	if name == "" || population.IsUnnamed(name) || population.IsUnnamed(p.Name) || mayBeOneName(name, p.Name) {
+		return
+	}
+	one.name = strings.Clone(name)
+	one.reject(i18n.Sprintf("Mã của dòng là của %s. Hãy sửa họ tên, hoặc xóa mã.", "The row's id is that of %s. Correct the name, or delete the id.", p.Name))
+}
+
+// mayBeOneName reports whether two names differ at most in their spelling or in a missing word.
+func mayBeOneName(a, b string) bool {
+	return population.VariantKey(a) == population.VariantKey(b) || kin.SimilarNames(a, b)
 }
 
 // findSubjects gives each row that has no id its subject, or else a fault.

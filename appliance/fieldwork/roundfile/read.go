@@ -252,6 +252,7 @@ func (t *table) read(v *register.View, report *Report) (rows []*row) {
 		}
 		switch {
 		case one.subject != 0:
+			t.checkName(v, r, one)
 		case persons[n] != nil:
 			one.person, one.name = persons[n], persons[n].Name
 		default:
