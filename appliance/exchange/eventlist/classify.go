@@ -30,8 +30,7 @@ func (c *comparer) exit(it *Item, f found) {
 		}
 		return
 	}
-	events := c.events.of(it.Kind, p.ID)
-	e := nearest(events, it.Date, anyDistance)
+	e := nearest(c.events.of(it.Kind, p.ID), it.Date, f.reach(p.ID))
 	if e != nil && it.Kind == Departure && e.Seq != 0 {
 		longBefore := apart(e.Date, it.Date) > sameMove && e.Date.Before(it.Date) == population.Yes
 		if longBefore && p.Stays[len(p.Stays)-1].ToSeq != e.Seq && isResident(p, it.Date) {
@@ -68,10 +67,12 @@ func (c *comparer) couple(it *Item, f found) {
 	a := side{it.Person, f.person, c.resolve(it, f.person)}
 	b := side{it.Spouse, f.spouse, c.resolve(it, f.spouse)}
 	for _, s := range [][2]side{{a, b}, {b, a}} {
-		if e := c.coupleEvent(it, s[0].p, s[1].p, s[1].Name); e != nil {
-			c.link(it, e, s[0].p.ID, s[0].Party)
-			return
+		e := c.coupleEvent(it, s[0].p, s[1].p, s[1].Name)
+		if e == nil || f.doubts(s[0].p.ID) && c.hasOtherSpouse(e, s[0].p.ID, s[1].Name) {
+			continue
 		}
+		c.link(it, e, s[0].p.ID, s[0].Party)
+		return
 	}
 	// rank orders the spouses by the evidence that they are residents.
 	const unmatched, notResident, outsider = 0, 1, 2
@@ -108,9 +109,13 @@ func (c *comparer) couple(it *Item, f found) {
 		return
 	}
 	c.propose(it, a.p, a.match, a.Party)
-	if rank(b) > outsider {
+
+	// A groom from outside often has the name of a resident. The form then gets only the name, and asks who he is.
+	mayBeResident := rank(b) > outsider
+	if mayBeResident && (!f.doubts(b.p.ID) || b.p.Household() == a.p.Household()) {
 		it.Partner = b.p.ID
 	}
+
 	status := map[Kind]population.Code{Marriage: population.Married, Divorce: population.Divorced}[it.Kind]
 	before, _ := c.v.PersonAsOf(a.p.ID, it.Date.AddDays(-1), 0) // the view retains a read error
 	switch {
@@ -119,7 +124,7 @@ func (c *comparer) couple(it *Item, f found) {
 		it.Group, it.Reason, it.happened = Ignored, BeforeOpening, false
 	case a.p.Marital == status && (before == nil || before.Marital == status):
 		it.Group, it.Reason, it.happened = Unclear, SameStatus, false
-	case it.Clear() && (b.match.Verdict == rowmatch.Ambiguous || it.Partner != 0 && b.match.Verdict != rowmatch.Sure):
+	case it.Clear() && (b.match.Verdict == rowmatch.Ambiguous || mayBeResident && b.match.Verdict != rowmatch.Sure):
 		it.Reason = OtherSpouse
 	}
 	c.once(it, it.Who, it.Partner)
@@ -179,7 +184,7 @@ func (c *comparer) birth(it *Item, f found) {
 		siblings = append(siblings, child)
 		child = nil
 	}
-	switch e, resident := c.onSlip(it, f.mother.Person), c.motherOfArrived(it, mother, child); {
+	switch e, resident := c.onSlip(it, proven(f.mother)), c.motherOfArrived(it, mother, child); {
 	case resident != nil:
 		it.Group, it.Reason, it.happened = Missing, AsArrival, true
 		it.Who, it.Household, it.Partner = resident.ID, resident.Household(), f.father.Person
@@ -190,7 +195,7 @@ func (c *comparer) birth(it *Item, f found) {
 	case mother == nil:
 		c.unknown(it, it.Mother, f.mother, f.person)
 		if it.Group == Unclear {
-			it.Household, it.Partner = c.householdOf(it, f), f.father.Person
+			it.Household, it.Partner = c.householdOf(it, f), proven(f.father)
 			c.onceByName(it)
 		}
 	default:
@@ -339,7 +344,7 @@ func (c *comparer) isListedTwin(p *population.Person, it *Item) bool {
 func (c *comparer) onSlip(it *Item, mother population.ID) (found *Event) {
 	for _, e := range c.events.of(it.Kind, 0) {
 		byName := !population.IsUnnamed(e.Name) && areVariants(e.Name, it.Person.Name) &&
-			(apart(e.Born, it.Person.Born) == 0 || apart(e.Date, it.Date) <= sameMove)
+			(apart(e.Born, it.Person.Born) == 0 || apart(e.Date, it.Date) <= sameMove) && !isNamesakeOnSlip(e, it, mother)
 		byMother := mother != 0 && e.Other == mother && timeline.Near(population.KindBirth, e.Date, it.Date) &&
 			timeline.MayBeOne(population.Facts{Name: e.Name}, it.Person.Facts)
 		if (byName || byMother) && (found == nil || found.row != nil) { // prefer an event that no row has taken
@@ -378,7 +383,13 @@ func (c *comparer) householdOf(it *Item, f found) population.ID {
 			return id
 		}
 	}
-	if p := c.v.Person(cmp.Or(f.head.Person, f.father.Person)); p != nil {
+
+	// A newcomer's row names nobody else, so a head who may be a namesake is worth proposing; see arrival.
+	member := cmp.Or(proven(f.head), proven(f.father))
+	if it.Kind == Arrival {
+		member = f.head.Person
+	}
+	if p := c.v.Person(member); p != nil {
 		return p.Household()
 	}
 	return 0
@@ -400,12 +411,14 @@ func housesByNumber(v *register.View) map[population.HouseholdNumber]population.
 
 // arrival compares an arrival with those in the register and on the slips.
 func (c *comparer) arrival(it *Item, f found) {
+	f.head = c.headOfNewcomer(it, f.head)
 	p := c.resolve(it, f.person)
+
 	var e *Event
 	if p != nil {
 		events := c.events.of(Arrival, p.ID)
 		if e = nearest(events, it.Date, sameMove); e == nil && (p.Active() || isResident(p, it.Date)) {
-			e = nearest(events, it.Date, anyDistance)
+			e = nearest(events, it.Date, f.reach(p.ID))
 		}
 		it.Who = p.ID
 	}
@@ -426,6 +439,9 @@ func (c *comparer) arrival(it *Item, f found) {
 		it.Group, it.Reason = Ignored, Resident
 	case (p == nil || p.Active()) && c.otherEntrance(listed) != nil:
 		it.Group, it.Reason, it.Who, it.Household = Missing, BornHere, 0, listed.Household
+	case p != nil && f.doubts(p.ID): // the form is for a new person, and not for the return of her namesake
+		it.Group, it.Reason, it.Household = Unclear, Unsure, listed.Household
+		it.Who, it.Candidates = 0, []population.ID{p.ID}
 	case p != nil && (p.Active() || p.Dead):
 		it.Group, it.Reason = Unclear, Unsure
 	case f.person.Verdict == rowmatch.Ambiguous:

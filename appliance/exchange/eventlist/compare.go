@@ -35,6 +35,8 @@ type comparer struct {
 	houses func() map[population.HouseholdNumber]population.ID
 	listed map[personEvent][]*Item // the missing events so far, by person; by mother for births
 	named  map[string][]*Item      // the missing children and newcomers so far, by name
+
+	arrivingHeads map[string]bool // see headsAmongArrivals
 }
 
 // Compare compares each row of a list with the register. It does not run the rules, so a clear item
@@ -45,6 +47,7 @@ func Compare(ctx context.Context, v *register.View, list *List, o Options) (*Com
 	})
 	c := &comparer{v: v, o: o, places: newPlaces(v, o), listed: make(map[personEvent][]*Item), named: make(map[string][]*Item)}
 	c.houses = sync.OnceValue(func() map[population.HouseholdNumber]population.ID { return housesByNumber(v) })
+	c.arrivingHeads = headsAmongArrivals(list.Rows)
 	persons, err := c.findPersons(ctx, list.Rows)
 	if err != nil {
 		return nil, err
@@ -99,10 +102,18 @@ func (c *comparer) findPersons(ctx context.Context, rows []Row) ([]found, error)
 			q.Fits = func(_ population.Sex, born population.Date) bool { return p.FitsAge(born, day) }
 		}
 		if p.Name != "" || p.Number != "" || p.Insurance != "" {
+			q.Aged = p.HasAge
 			q.Name, q.Sex, q.Born, q.Number, q.Insurance, q.Hamlet, q.Address = p.Name, p.Sex, p.Born, p.Number, p.Insurance, p.Hamlet, p.Address
 			queries, results = append(queries, q), append(results, into)
 		}
 	}
+	// A hamlet may have two women called Nguyễn Thị Lan, of whom the register lacks the one who has just married
+	// into it. So an event needs her year of birth or her age as well.
+	addSubject := func(into *rowmatch.Result, p Party, q rowmatch.Row) {
+		q.WeakHamlet = q.WeakHamlet || p.Born.IsZero() && !p.HasAge
+		add(into, p, q)
+	}
+
 	for i, r := range rows {
 		day = r.Date
 		f, q := &all[i], rowmatch.Row{Head: r.Head, Area: r.Area, House: r.House}
@@ -117,10 +128,10 @@ func (c *comparer) findPersons(ctx context.Context, rows []Row) ([]found, error)
 		switch r.Kind {
 		case Birth:
 			q.Spouse, q.Fits = r.Father.Name, aged(12, 55)
-			add(&f.mother, r.Mother, q)
+			addSubject(&f.mother, r.Mother, q)
 			q.Spouse, q.Fits, q.Optional = r.Mother.Name, aged(14, 85), true
 			own.Optional = r.Mother.Name != ""
-			add(&f.father, r.Father, q)
+			addSubject(&f.father, r.Father, q)
 			if population.IsUnnamed(r.Person.Name) { // found by the mother
 				r.Person.Name = ""
 			}
@@ -130,11 +141,13 @@ func (c *comparer) findPersons(ctx context.Context, rows []Row) ([]found, error)
 			if r.Kind == Divorce {
 				own.Spouse, q.Spouse = r.Spouse.Name, r.Person.Name
 			}
-			add(&f.spouse, r.Spouse, q)
+			addSubject(&f.spouse, r.Spouse, q)
 		case Arrival:
-			own = rowmatch.Row{Optional: r.Head != ""} // a former resident may return to another household
+			own = q
+			own.Optional = r.Head != ""
+			own.WeakHamlet = true // it is where she goes
 		}
-		add(&f.person, r.Person, own)
+		addSubject(&f.person, r.Person, own)
 		if r.Relation != population.RelHead {
 			add(&f.head, Party{Facts: population.Facts{Name: r.Head}, Hamlet: r.Person.Hamlet, Address: r.Person.Address},
 				rowmatch.Row{Area: r.Area, House: r.House, Fits: aged(14, 120), Optional: r.Kind != Arrival})
@@ -168,6 +181,7 @@ func (c *comparer) compare(it *Item, f found) {
 		it.Group, it.Reason, it.happened = Unclear, NoDate, false
 	}
 	c.weigh(it, f)
+	c.questionNamesake(it, f)
 	if it.Clear() && it.Registered {
 		it.Reason = Registered
 	}

@@ -150,6 +150,7 @@ type Item struct {
 	Listed      population.Facts // what the row says about the person of Event
 	Differences []Difference
 	ByNumber    bool // the row has only a personal number, which Who holds
+	Namesake    bool // the row may be about a namesake of Who, whatever its Reason says
 
 	weak       bool // the row has a Doubt, or does not identify its person for certain
 	happened   bool // the event belongs to this commune, although the register may lack it

@@ -56,7 +56,7 @@ func TestContentsOutweighAConfirmation(t *testing.T) {
 		{leaves("Nơi đến", "Không đi nữa"), "missing unreadable"},
 		{leaves("Nơi đến", "Hộ số 12"), "missing unreadable"},
 		{leaves("Nơi đến", "DU LỊCH ĐÀ LẠT"), "missing temporary"},
-		{dies("Quan hệ với chủ hộ", "Vợ"), "missing"},
+		{dies("Quan hệ với chủ hộ", "Vợ"), "missing unsure"},
 		{dies("Quan hệ với chủ hộ", "Cháu"), "missing mismatch"},
 		{dies("Tuổi", "78"), "missing"},
 		{dies("Tuổi", "3 tháng"), "unclear several_fit"},

@@ -228,7 +228,7 @@ func (c *comparison) findParents(ctx context.Context, book *register.View, later
 			if p.Name != "" {
 				children = append(children, l)
 				rows = append(rows, rowmatch.Row{Name: p.Name, Born: p.Born, Number: p.Number,
-					Address: l.Address, Hamlet: l.Hamlet, Area: l.Area, House: l.Number, Fits: fits})
+					Address: l.Address, Hamlet: l.Hamlet, Area: l.Area, House: l.Number, WeakHamlet: p.Born.IsZero(), Fits: fits})
 			}
 		}
 	}

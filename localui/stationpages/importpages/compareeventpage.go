@@ -209,6 +209,9 @@ func (s *Pages) eventRows(w localui.Localizer, book *register.View, review *list
 		if it.Reason == eventlist.Remark {
 			row.Remark = it.Remark
 		}
+		if it.Namesake && it.Reason != eventlist.Unsure {
+			row.Notes = append(row.Notes, w.Text("compare.namesake"))
+		}
 		for _, f := range review.Findings[i] {
 			row.Notes = append(row.Notes, findingText(w, f))
 		}

@@ -241,6 +241,11 @@ func rowOfCompare(w localui.Localizer, book *register.View, c *comparison, i int
 			row.Links = []localui.Link{{Href: "/ghi/" + slug + "?ho=" + home.String() + line, Label: w.Text("compare.form", "form", w.Text(label))}}
 		}
 	}
+
+	// If the line is about a namesake, the book lacks her, and she needs a household.
+	if l.unsure && (st == lineDiffers || st == lineGone) && l.Mark != columnmap.MarkedGone {
+		row.Links = append(row.Links, localui.Link{Href: pagekit.ComparePath + "/dong/" + strconv.Itoa(i), Label: w.Text("compare.choose_home")})
+	}
 	return row
 }
 
