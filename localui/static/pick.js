@@ -78,9 +78,9 @@ function picker(pair) {
     }));
     says.textContent = input.value ? pair.dataset.found.replace("{n}", found.length) : "";
     open(found.length > 0 && document.activeElement === input);
-    mark(found.length && input.value && (!free || found[0].sure) ? 0 : -1); // an empty box is left empty by Enter
+    mark(found.length && input.value && found[0].sure ? 0 : -1); // an empty box is left empty by Enter
     if (eager && free) next();
-    else if (eager && found.length === 1) { take(0); next(); }
+    else if (eager && found.length === 1 && found[0].sure) { take(0); next(); }
     eager = false;
   }
   const next = () => input.dispatchEvent(new KeyboardEvent("keydown", { key: "Enter", bubbles: true, cancelable: true }));
@@ -92,7 +92,7 @@ function picker(pair) {
     timer = setTimeout(ask, 120);
   }
   input.addEventListener("input", typed); // also during composition: Android keyboards compose whole words
-  input.addEventListener("focus", () => { if (!input.value) ask(); });
+  input.addEventListener("focus", () => { if (!input.value || list && text.value && label(text.value) === text.value) ask(); }); // nobody is chosen yet
   input.addEventListener("blur", () => { turn++; clearTimeout(timer); waiting = eager = false; open(false); });
   input.addEventListener("keydown", (e) => {
     if (e.isComposing) return;

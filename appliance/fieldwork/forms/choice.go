@@ -20,8 +20,14 @@ type PersonPicker struct {
 }
 
 // Find returns the candidates, most likely first. It searches the household if text is empty
-// and the whole register otherwise.
+// and the whole register otherwise. A wedding whose spouse is typed as a name offers that name's bearers instead.
 func (c PersonPicker) Find(text string) ([]*population.Person, error) {
+	if text == "" && c.Field == "b" && c.Form.Kind == population.KindMarriage && c.Sub.Person != nil {
+		if namesakes := c.Sub.Namesakes(c.Values.Get("other_name"), c.Values.Get("date")); len(namesakes) > 0 {
+			return namesakes, nil
+		}
+	}
+
 	pool := c.Sub.Members
 	if text == "" && c.column() == "canonical" && c.Sub.Person != nil {
 		pool = nil
@@ -53,6 +59,19 @@ func (c PersonPicker) Find(text string) ([]*population.Person, error) {
 		out[i] = l.p
 	}
 	return out, nil
+}
+
+// NameSuffices reports whether a typed name may be taken for p if it fits nobody else. A mother, father or spouse may
+// live in another commune, so the only Nguyễn Thị Lan in the register is the mother only if she is in the household.
+// The other fields, such as the right person of a correction, always mean somebody in the register.
+func (c PersonPicker) NameSuffices(p *population.Person) bool {
+	switch c.column() {
+	case "mother", "father":
+		return c.Sub.livesWith(p)
+	case "spouse", "b":
+		return c.Sub.livesWith(p) || p.Spouse != 0 && p.Spouse == c.one().ID
+	}
+	return true
 }
 
 // picksSubject reports whether the field names the right person of a correction, who may have left since.

@@ -54,10 +54,11 @@ func ResolveSubject(f *Form, was *Subject, values url.Values) {
 }
 
 // FollowPartner completes a correction of old that names another divorcee or mother. If the user has left the
-// spouse or father as he was, he becomes the right person's partner, or nobody.
-func FollowPartner(f *Form, old population.Entry, sub *Subject, values url.Values) {
+// spouse or father as he was, he becomes the right person's partner, or nobody. sub is the subject of old, and
+// corrected that of the correction.
+func FollowPartner(f *Form, old population.Entry, sub, corrected *Subject, values url.Values) {
 	follow := func(personPath, partnerPath string, person, partner population.ID) {
-		value, _ := (&Parser{form: f, sub: sub, values: values}).value(Field{Path: personPath, Type: TypePerson}, personPath)
+		value, _ := (&Parser{form: f, sub: corrected, values: values}).value(Field{Path: personPath, Type: TypePerson}, personPath)
 		id, _ := value.(string)
 		right, err := population.ParseID(id)
 		if err != nil || right == person || partner == 0 || values.Get(partnerPath) != partner.String() || values.Get(partnerPath+"~") != "" {

@@ -228,7 +228,7 @@ func PlainDigits(s string) string {
 }
 
 // personValue parses a person selected from the list, or entered in the adjacent input by ID,
-// personal number or unique name.
+// personal number or a name that identifies the person.
 func (rd *Parser) personValue(name string) (any, bool) {
 	raw := cmp.Or(rd.get(name+"~"), rd.get(name))
 	if raw == "" {
@@ -243,13 +243,15 @@ func (rd *Parser) personValue(name string) (any, bool) {
 		}
 	}
 	c := PersonPicker{Sub: rd.sub, Form: rd.form, Field: name, Values: rd.values}
-	switch list, _ := c.Find(raw); len(list) {
-	case 0:
+	switch list, _ := c.Find(raw); {
+	case len(list) == 0:
 		rd.fail(name, "fault.person")
-	case 1:
-		return list[0].ID.String(), true
-	default:
+	case len(list) > 1:
 		rd.fail(name, "fault.persons")
+	case !c.NameSuffices(list[0]):
+		rd.fail(name, "fault.namesake")
+	default:
+		return list[0].ID.String(), true
 	}
 	return nil, false
 }

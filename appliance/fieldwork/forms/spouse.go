@@ -7,6 +7,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/kin"
 	"tramxa/appliance/register/entail"
+	"tramxa/appliance/register/timeline"
 )
 
 // OutsideField names the marriage form's checkbox that confirms that the spouse is not in the register,
@@ -14,53 +15,88 @@ import (
 const OutsideField = "outside"
 
 const (
-	maxAgeGap  = 25 // years; a match beyond it needs confirmation
-	maxSpouses = 8  // candidates offered
+	maxSimilarNames = 200 // limits the search for names that resemble the spouse's
+	fewCandidates   = 8   // similar names are offered only up to this many candidates
 )
 
-// SpouseCandidates returns the registered persons who match name and could marry s.Person on the given
-// day, exact matches first. If sure is true, the first is the only plausible match and the user
-// need not be asked.
-func (s *Subject) SpouseCandidates(name string, on population.Date) (list []*population.Person, sure bool) {
-	one, key := s.Person, population.PlainNameKey(name)
-	words := strings.Fields(key)
-	if len(words) == 0 {
-		return nil, false
-	}
-	ids := population.PersonsNamed(s.V, name)
-	found, _ := s.V.FindPersons(words[0]+" "+words[len(words)-1], true, 200) // on an error only whole names match
-	for _, p := range found {
-		if !slices.Contains(ids, p.ID) && kin.SimilarNames(p.Name, name) {
-			ids = append(ids, p.ID)
-		}
-	}
-	var exact, near []*population.Person
-	clean, _ := population.CleanName(name) // the form reports a bad name
-	for _, id := range ids {
-		p := s.V.Person(id)
+// SpouseCandidates returns the registered persons whom name may mean and who could marry s.Person on the given day.
+// It begins with all who bear exactly that name, and with those for whom [Subject.IsKnownSpouse] holds.
+func (s *Subject) SpouseCandidates(name string, on population.Date) []*population.Person {
+	var likely, similar []*population.Person
+	for _, p := range s.similarlyNamed(name) {
 		switch {
-		case p == nil || !s.mayMarry(p, on):
-		case p.Spouse == one.ID:
-			return []*population.Person{p}, true
-		case strings.EqualFold(p.Name, clean), strings.EqualFold(name, key) && population.PlainNameKey(p.Name) == key: // typed without diacritics
-			exact = append(exact, p)
+		case !s.mayMarry(p, on):
+		case bearsName(p, name) || s.IsKnownSpouse(p, name, on):
+			likely = append(likely, p)
 		default:
-			near = append(near, p)
+			similar = append(similar, p)
 		}
 	}
-	atHome := slices.DeleteFunc(slices.Clone(exact), func(p *population.Person) bool { return p.Household() != one.Household() })
-	switch {
-	case len(atHome) == 1 && !nearKin(one, atHome[0]): // moved in, perhaps already written as married
-		return atHome, true
-	case len(exact) == 1:
-		p := exact[0]
-		gap := int(p.Born.Year) - int(one.Born.Year)
-		if (p.Marital != population.Married || arrivedFor(p, on)) && !nearKin(one, p) && max(gap, -gap) <= maxAgeGap || s.MarriedByName(p) {
-			return exact, true
+
+	room := max(0, fewCandidates-len(likely))
+	return append(likely, similar[:min(len(similar), room)]...)
+}
+
+// similarlyNamed returns the persons whose names equal or resemble name, the household's members first.
+func (s *Subject) similarlyNamed(name string) (list []*population.Person) {
+	words := strings.Fields(population.PlainNameKey(name))
+	if len(words) == 0 {
+		return nil
+	}
+	add := func(p *population.Person) {
+		if p == nil || slices.ContainsFunc(list, func(o *population.Person) bool { return o.ID == p.ID }) {
+			return
+		}
+		if population.SamePlainName(p.Name, name) || kin.SimilarNames(p.Name, name) {
+			list = append(list, p)
 		}
 	}
-	list = append(exact, near...)
-	return list[:min(len(list), maxSpouses)], false
+
+	for _, p := range s.Members {
+		add(p)
+	}
+	for _, id := range population.PersonsNamed(s.V, name) {
+		add(s.V.Person(id))
+	}
+	familyAndGivenName := words[0] + " " + words[len(words)-1]
+	found, _ := s.V.FindPersons(familyAndGivenName, true, maxSimilarNames) // the view retains the error
+	for _, p := range found {
+		add(p)
+	}
+	return list
+}
+
+// IsKnownSpouse reports whether more than the name says that the candidate p is the spouse of s.Person: p's record
+// names s.Person, or p lives in the same household. Being the only Đỗ Văn Khoa in the register says nothing, because
+// the groom may be a Đỗ Văn Khoa of another commune.
+func (s *Subject) IsKnownSpouse(p *population.Person, name string, on population.Date) bool {
+	if p.Spouse == s.Person.ID || s.ArrivedToMarry(p, on) {
+		return true
+	}
+	if !bearsName(p, name) {
+		return false
+	}
+	return s.MarriedByName(p, on) || s.livesWith(p) && !nearKin(s.Person, p)
+}
+
+// ArrivedToMarry reports whether p came from another commune into s.Person's household on the day of the wedding, or
+// earlier in its month. The relation does not matter, because a daughter-in-law is often written as a child.
+func (s *Subject) ArrivedToMarry(p *population.Person, wedding population.Date) bool {
+	return s.livesWith(p) && arrivedFor(p, wedding)
+}
+
+// livesWith reports whether p is in the household for which the form is filled in, or in the one where s.Person lives.
+func (s *Subject) livesWith(p *population.Person) bool {
+	if s.Household != nil && p.Household() == s.Household.ID {
+		return true
+	}
+	return s.Person != nil && p.Active() && p.Household() == s.Person.Household()
+}
+
+// bearsName reports whether typed is p's whole name, with all of its diacritics or with none.
+func bearsName(p *population.Person, typed string) bool {
+	clean, _ := population.CleanName(typed) // the form reports a bad name
+	return strings.EqualFold(p.Name, clean) || strings.EqualFold(population.PlainNameKey(p.Name), typed)
 }
 
 // mayMarry reports whether p can be the spouse of s.Person in a marriage on that day.
@@ -102,18 +138,14 @@ func arrivedFor(p *population.Person, wedding population.Date) bool {
 	return !day.IsZero() && population.PeriodOf(day) == population.PeriodOf(wedding) && wedding.Before(day) != population.Yes
 }
 
-// ArrivedSpouses returns the members of the household who match name, could marry s.Person on the
-// given day, and arrived on that day or earlier in its month.
-func (s *Subject) ArrivedSpouses(name string, on population.Date) []*population.Person {
-	return slices.DeleteFunc(slices.Clone(s.Members), func(p *population.Person) bool {
-		return !kin.SimilarNames(p.Name, name) || !arrivedFor(p, on) || !s.mayMarry(p, on)
-	})
-}
-
-// MarriedByName reports whether p has a marriage entry that gives s.Person only as a name, not by ID.
-func (s *Subject) MarriedByName(p *population.Person) bool {
+// MarriedByName reports whether the wedding on the given day is already recorded for p alone, with s.Person only as
+// a name. That happens when the collaborator of p's hamlet reports it first.
+func (s *Subject) MarriedByName(p *population.Person, on population.Date) bool {
 	m, ok := entail.LastMarriage(s.V, p.ID)
-	return ok && p.Marital == population.Married && m.B == 0 && kin.SimilarNames(m.OtherName, s.Person.Name)
+	if !ok || m.B != 0 || p.Marital != population.Married {
+		return false
+	}
+	return timeline.Near(population.KindMarriage, m.Date, on) && kin.SimilarNames(m.OtherName, s.Person.Name)
 }
 
 // Namesakes returns the registered persons who may be the spouse named in a marriage form.
@@ -122,8 +154,7 @@ func (s *Subject) Namesakes(name, date string) []*population.Person {
 	if err != nil || on.IsZero() {
 		on = s.Today
 	}
-	list, _ := s.SpouseCandidates(name, on)
-	return slices.DeleteFunc(list, s.MarriedByName)
+	return slices.DeleteFunc(s.SpouseCandidates(name, on), func(p *population.Person) bool { return s.MarriedByName(p, on) })
 }
 
 // marriage makes the marriage form ask for confirmation if the typed spouse may be a registered person.

@@ -73,7 +73,7 @@ func TestEveryReportRowCanBeFedFromSlips(t *testing.T) {
 	arrive(24, "Puih Nụ", 1, "female", 2009, 1, "")
 	arrive(25, "Kpă Chết", 1, "male", 1950, 1, "")
 	arrive(26, "Kpă Đi", 1, "male", 1970, 1, "")
-	add("6|ho=21|nguoi=1|what=ket-hon|value=Nay Hoa|date=20")
+	add("6|ho=21|nguoi=1|what=ket-hon|value=22/1|date=20")
 	add("1|ho=11|nguoi=2|child.name=Lê Một|child.sex=male|child.born=20|order=1")
 	add("1|ho=12|nguoi=2|child.name=Lê Hai|child.sex=male|child.born=20|order=1")
 	add("1|ho=12|nguoi=2|child.name=Lê Ba|child.sex=female|child.born=20|order=2")

@@ -257,11 +257,19 @@ func (r *row) about() {
 		r.values.Set("nguoi", id.String())
 	case raw == "":
 		r.fail(ColPerson, "fault.must")
+	case r.isSharedInHousehold(raw):
+		r.fail(ColPerson, "p0.no_single")
 	case out.table.Form == "sinh" && !numbered && !r.adds(home, raw):
 		r.values.Set("mother_name", raw) // the mother is not in the register
 	default:
 		r.missing(ColPerson)
 	}
+}
+
+// isSharedInHousehold reports whether a name fits several members of the row's household.
+func (r *row) isSharedInHousehold(name string) bool {
+	s := resolver{Book: r.Book, exact: r.fromDevice}
+	return r.out.Household != nil && len(s.membersNamed(r.out.Household.ID, name)) > 1
 }
 
 // opens switches to the form for a new household, whose head arrives in this row.

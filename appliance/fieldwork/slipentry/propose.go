@@ -98,7 +98,7 @@ func (b Book) Editable(r slip.Row) map[string]string {
 
 // ApplyEdit returns typed, an edit of the saved row old, keeping what the user did not change. An
 // unchanged household number keeps its household even if the number has since been reassigned, and an
-// unchanged spouse name keeps the person whom the officer chose for it.
+// unchanged spouse name keeps what the officer or the phone has said about it.
 func (b Book) ApplyEdit(old, typed slip.Row) slip.Row {
 	typed.Values = maps.Clone(typed.Values)
 	shown := b.Editable(old)
@@ -111,8 +111,10 @@ func (b Book) ApplyEdit(old, typed slip.Row) slip.Row {
 	}
 	if same(colValue) {
 		typed.Values[colValue] = old.Values[colValue]
-		if answer, ok := old.Values[ColSpouse]; ok {
-			typed.Values[ColSpouse] = answer
+		for _, column := range []string{ColSpouse, colSpouseElsewhere} {
+			if answer, ok := old.Values[column]; ok {
+				typed.Values[column] = answer
+			}
 		}
 	}
 	return typed

@@ -147,24 +147,35 @@ func (s *resolver) person(home population.ID, raw string) population.ID {
 	if home == 0 {
 		return 0
 	}
-	matches := population.NameHasWords
-	if s.exact || b.adds(home.String(), raw) { // a member with a similar name must not stand in for a person who is not recorded yet
-		matches = sameSpelling
-	}
-	var found population.ID
-	for _, id := range b.V.Members(home) {
-		if p := b.V.Person(id); p == nil || !matches(p.Name, raw) {
-			continue
-		}
-		if found != 0 {
-			return 0
-		}
-		found = id
-	}
-	if found == 0 && !b.adds(home.String(), raw) {
+
+	switch found := s.membersNamed(home, raw); {
+	case len(found) == 1:
+		return found[0]
+	case len(found) == 0 && !b.adds(home.String(), raw):
 		return b.formerMember(home, raw)
 	}
-	return found
+	return 0
+}
+
+// membersNamed returns the members of a household whom a name may mean. "Lan" means both Lê Thị Lan and
+// Lê Thị Lan Anh, but "Lê Thị Lan" only the first.
+func (s *resolver) membersNamed(home population.ID, name string) []population.ID {
+	var whole, partial []population.ID
+	for _, id := range s.V.Members(home) {
+		switch p := s.V.Person(id); {
+		case p == nil:
+		case sameSpelling(p.Name, name):
+			whole = append(whole, id)
+		case population.NameHasWords(p.Name, name):
+			partial = append(partial, id)
+		}
+	}
+
+	// A member with a similar name must not stand in for a person who is not recorded yet.
+	if len(whole) > 0 || s.exact || s.adds(home.String(), name) {
+		return whole
+	}
+	return partial
 }
 
 // formerMember returns the only person of a name who has died in a household or left the commune from it, or 0.

@@ -125,7 +125,7 @@ func TestParseRow(t *testing.T) {
 		{6, "ho=12|nguoi=3|what=name|value=Nguyễn Thị Chín|date=1", []string{`"information_changed"`, `"changed":["name"]`}},
 		{6, "ho=12|nguoi=3|what=education|value=đại học|date=1", []string{`"changed":["education"]`}},
 		{6, "ho=12|nguoi=3|what=ket-hon|value=13/1|date=20", []string{`"marriage"`, `"b":"12-7-`}},
-		{6, "ho=12|nguoi=3|what=ket-hon|value=Siu Blin|date=20", []string{`"b":"12-7-`}},
+		{6, "ho=12|nguoi=3|what=ket-hon|value=Siu Blin|date=20", []string{"value: p0.ask_spouse"}},
 		{6, "ho=12|nguoi=3|what=ket-hon|value=Siu Thoan|date=20", []string{`"other_name":"Siu Thoan"`}},
 		{6, "ho=12|nguoi=3|what=ket-hon|value=13/4|date=20", []string{"value: p0.no_spouse"}},
 		{6, "ho=12|nguoi=3|what=ket-hon|value=1-13/1|date=20|kin=1|counselled=0", []string{`"b":"12-7-`, `"kin":true`}},

@@ -18,6 +18,10 @@ const ColSpouse = "spouse"
 // Outside is the value of ColSpouse for a spouse who is not in the register.
 const Outside = "-"
 
+// colSpouseElsewhere is a hidden column in which a phone says that the spouse is from another commune.
+// Unlike Outside, it allows for the spouse's having arrived since.
+const colSpouseElsewhere = "spouse_elsewhere"
+
 // spouses returns the persons that raw may refer to: an ID, a personal number, or a household and line
 // number (15/2, or 3-15/2 in area 3). It returns nothing for a name.
 func (s *resolver) spouses(k slip.Key, raw string) (list []population.ID, sure bool) {
@@ -47,36 +51,28 @@ func (s *resolver) spouses(k slip.Key, raw string) (list []population.ID, sure b
 
 // marry copies the spouse from a slip row to the marriage form.
 func (r *row) marry(value string, sub *forms.Subject) {
-	r.values.Set(forms.OutsideField, yes) // spouse asks about namesakes itself
-	p := r.spouse(value, sub)
-	if p == nil {
+	r.values.Set(forms.OutsideField, yes)          // spouse asks about namesakes itself
+	on, _ := population.ParseViDate(r.get("date")) // the form refuses a bad date
+
+	switch p := r.spouse(value, on, sub); {
+	case p == nil:
 		r.values.Set("other_name", value)
-		return
-	}
-	// Each spouse's collaborator may report the marriage. It counts once for each.
-	if sub.MarriedByName(p) {
+	case sub.MarriedByName(p, on): // the wedding has counted for p already
 		r.values.Set("other_name", p.Name)
-	} else {
+	default:
 		r.values.Set("b", p.ID.String())
 	}
 }
 
 // spouse returns the registered person whom the row names as the spouse. It returns nil if the spouse
 // is not registered, or if it adds a Fault because the value is invalid or ambiguous.
-func (r *row) spouse(value string, sub *forms.Subject) *population.Person {
-	answer := r.get(ColSpouse)
-	if id, err := population.ParseID(answer); err == nil && r.V.Person(id) != nil {
-		r.out.Spouse = r.V.Person(id)
-		return r.out.Spouse
+func (r *row) spouse(value string, on population.Date, sub *forms.Subject) *population.Person {
+	if p := r.chosenSpouse(); p != nil {
+		r.out.Spouse = p
+		return p
 	}
+
 	s := resolver{Book: r.Book, keyed: r.get(colKeyed) != ""}
-	if strings.Contains(answer, "/") {
-		s.keyed = true
-		if ids, sure := s.spouses(r.key, answer); sure {
-			r.out.Spouse = r.V.Person(ids[0])
-			return r.out.Spouse
-		}
-	}
 	ids, sure := s.spouses(r.key, value)
 	_, notID := population.ParseID(value)
 	switch {
@@ -84,42 +80,59 @@ func (r *row) spouse(value string, sub *forms.Subject) *population.Person {
 		return r.V.Person(ids[0])
 	case len(ids) > 0:
 		r.ask(colValue, "p0.ask_spouse", ColSpouse, ids)
-		return nil
 	case s.stale:
 		r.fail(colValue, "p0.no_line")
-		return nil
 	case s.open || notID == nil:
 		r.fail(colValue, "p0.no_spouse")
-		return nil
-	case answer == Outside:
+	case r.get(ColSpouse) != Outside && !on.IsZero():
+		r.out.Spouse = r.spouseNamed(value, on, sub)
+	}
+	return r.out.Spouse
+}
+
+// chosenSpouse returns the person whom the officer has chosen for the spouse's name, or nil.
+func (r *row) chosenSpouse() *population.Person {
+	answer := r.get(ColSpouse)
+	if id, err := population.ParseID(answer); err == nil {
+		return r.V.Person(id)
+	}
+	if !strings.Contains(answer, "/") {
 		return nil
 	}
-	on, err := population.ParseViDate(r.get("date"))
-	if err != nil || on.IsZero() {
-		return nil // the form refuses the date
+
+	s := resolver{Book: r.Book, keyed: true}
+	if ids, sure := s.spouses(r.key, answer); sure {
+		return r.V.Person(ids[0])
 	}
-	if slices.ContainsFunc(r.refused, arrivalOf(value)) {
+	return nil
+}
+
+// spouseNamed returns the only person for whom there is evidence besides the name, or nil. It asks the officer
+// if the name may mean a resident, but nothing says so.
+func (r *row) spouseNamed(name string, on population.Date, sub *forms.Subject) *population.Person {
+	if slices.ContainsFunc(r.refused, arrivalOf(name)) {
 		r.waits(colValue, "p0.after_arrival") // or else the marriage would not count for the spouse
 		return nil
 	}
-	list, sure := sub.SpouseCandidates(value, on)
-	switch arrived := sub.ArrivedSpouses(value, on); {
-	case sure && list[0].Household() == sub.Person.Household():
-	case len(arrived) > 0:
-		list, sure = arrived, len(arrived) == 1
-	case slices.ContainsFunc(r.arrivals(r.get(ColHome)), arrivalOf(value)):
-		return nil // not a namesake, but the person of table 4, who was not in the book on that day
+
+	candidates := sub.SpouseCandidates(name, on)
+	known := slices.DeleteFunc(slices.Clone(candidates), func(p *population.Person) bool { return !sub.IsKnownSpouse(p, name, on) })
+	fromElsewhere := IsSpouseFromElsewhere(r.out.resolved)
+	onSlip := slices.ContainsFunc(r.arrivals(r.get(ColHome)), arrivalOf(name))
+	switch {
+	case len(known) == 1 && (!fromElsewhere || sub.ArrivedToMarry(known[0], on)):
+		return known[0]
+	case len(known) == 0 && (fromElsewhere || onSlip): // a spouse in table 4 who is no candidate came after the wedding
+		return nil
+	case len(candidates) == 0:
+		return nil
 	}
-	if sure {
-		r.out.Spouse = list[0]
-		return list[0]
-	}
-	for _, p := range list {
+
+	var ids []population.ID
+	for _, p := range candidates {
 		ids = append(ids, p.ID)
 	}
-	if len(ids) > 0 {
-		r.ask(colValue, "p0.ask_spouse", ColSpouse, ids)
-	}
+	r.ask(colValue, "p0.ask_spouse", ColSpouse, ids)
 	return nil
 }
 
@@ -127,6 +140,9 @@ func (r *row) spouse(value string, sub *forms.Subject) *population.Person {
 func arrivalOf(name string) func(slip.Row) bool {
 	return func(r slip.Row) bool { return kin.SimilarNames(cell(r, "member.name"), name) }
 }
+
+// IsSpouseFromElsewhere reports whether the collaborator has said that the spouse in r is from another commune.
+func IsSpouseFromElsewhere(r slip.Row) bool { return cell(r, colSpouseElsewhere) != "" }
 
 // SpouseAnswer returns the value of ColSpouse for a person who arrives on the slip. b.V has the
 // person only during a preview, under an ID that approval will not keep.

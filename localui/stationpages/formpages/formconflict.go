@@ -51,11 +51,16 @@ func (s *Pages) postedSubject(book *register.View, f *forms.Form, values url.Val
 		return nil, err
 	}
 	forms.ResolveSubject(f, was, values)
-	forms.FollowPartner(f, e, was, values)
+
+	right := was
 	if name := string(f.About); values.Has(name) && values.Get(name) != about.Get(name) {
-		return s.subject(book, f, values)
+		right, err = s.subject(book, f, values)
+		if err != nil {
+			return nil, err
+		}
 	}
-	return was, nil
+	forms.FollowPartner(f, e, was, right, values)
+	return right, nil
 }
 
 // conflicts returns the changes that e would overwrite without the user having seen them.

@@ -40,9 +40,12 @@ func TestFormsOpenedForAPerson(t *testing.T) {
 		return p
 	}
 
-	// A marriage, the partner named without tones in the box beside the list; then
-	// she moves to him: household, relation and day stand there.
-	b.Post("/ghi/ket-hon", open("/ghi/ket-hon?nguoi="+id("Lê Văn Phúc"), map[string]string{"date": "08/03/2027", "b~": "pham thi mai"})).Is(http.StatusOK).MustContain("Đã lưu tại trạm")
+	// The bride is named without tones in the box beside the list. She is the only one of that name, but lives in
+	// another household, so the officer has to choose her. Then she moves to him: household, relation and day are filled in.
+	named := b.Post("/ghi/ket-hon", open("/ghi/ket-hon?nguoi="+id("Lê Văn Phúc"), map[string]string{"date": "08/03/2027", "b~": "pham thi mai"}))
+	checkFieldText(t, named.Is(http.StatusUnprocessableEntity), "b", "Người mang tên này ở hộ khác")
+	checkFieldText(t, named, "b", "chủ hộ")
+	b.Post("/ghi/ket-hon", open("/ghi/ket-hon?nguoi="+id("Lê Văn Phúc"), map[string]string{"date": "08/03/2027", "b": id("Phạm Thị Mai")})).Is(http.StatusOK).MustContain("Đã lưu tại trạm")
 	f := open("/ghi/chuyen-trong-xa?nguoi="+id("Phạm Thị Mai"), nil)
 	if f.Get("persons") != id("Phạm Thị Mai") || !strings.HasPrefix(f.Get("into"), "1-7 ") || f.Get("date") != "08/03/2027" {
 		t.Fatalf("the move after a marriage: %v", f)

@@ -105,7 +105,7 @@ func everydayActs() []everydayAct {
 			k.Press("Enter")
 			k.WaitFocus("[role=combobox]")
 			k.Write("pham thi mai")
-			k.PickSuggestion("Phạm Thị Mai")
+			k.PickSuggestion("Phạm Thị Mai", "ArrowDown") // she lives in another household, so her name does not choose her
 			k.Press("Ctrl+Enter")
 		}},
 		{"divorce", 61, 38, func(k pagetest.Keyboard) {

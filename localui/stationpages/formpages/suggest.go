@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"tramxa/appliance/fieldwork/forms"
@@ -12,7 +13,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-const maxSuggestions = 8
+const maxSuggestions = 12 // a commune can have that many of one name
 
 // suggestion is an option of a form's picker. Value is submitted, Name is displayed, and About
 // distinguishes persons with the same name.
@@ -20,7 +21,7 @@ type suggestion struct {
 	Value string `json:"v"`
 	Name  string `json:"t"`
 	About string `json:"s"`
-	Sure  bool   `json:"sure,omitempty"` // the text names only this commune
+	Sure  bool   `json:"sure,omitempty"` // the text identifies this option, so Enter or Tab may take it
 }
 
 // suggest responds with the persons, households or communes that match a field, the likeliest first, as
@@ -53,18 +54,22 @@ func (s *Pages) suggestPersons(r *http.Request, v *localui.Visit, f *forms.Form,
 		}
 		c := forms.PersonPicker{Sub: sub, Form: f, Field: values.Get("_o"), Values: values}
 		list, err := c.Find(text)
-		for _, p := range list[:min(len(list), maxSuggestions)] {
-			l := v.PersonLineWithHousehold(book, p, sub.Today)
-			about := []string{l.Born}
-			if l.Home != "" {
-				about = append(about, v.Text("household.title", "n", l.Home))
-			}
-			if sub.Household != nil && p.Household() == sub.Household.ID {
-				about = []string{l.Born, l.Relation}
-			}
-			out = append(out, suggestion{Value: l.ID, Name: l.Name, About: strings.Join(about, " · ")})
+		if err != nil {
+			return err
 		}
-		return err
+
+		for _, p := range list[:min(len(list), maxSuggestions)] {
+			about := v.TellApart(book, p, sub.Today)
+			if sub.Household != nil && p.Household() == sub.Household.ID {
+				l := v.PersonLine(p, sub.Today)
+				about = l.Born + " · " + l.Relation
+			}
+			out = append(out, suggestion{Value: p.ID.String(), Name: p.Name, About: about})
+		}
+		if len(list) > 0 {
+			out[0].Sure = c.NameSuffices(list[0]) && !slices.ContainsFunc(list[1:], c.NameSuffices)
+		}
+		return nil
 	})
 	return out, err
 }
@@ -79,6 +84,9 @@ func (s *Pages) suggestHomes(r *http.Request, v *localui.Visit, text string) ([]
 			seen[h.Home] = true
 			out = append(out, suggestion{Value: h.Home, Name: h.Name, About: v.Text("household.title", "n", h.Home)})
 		}
+	}
+	if len(out) == 1 {
+		out[0].Sure = true
 	}
 	return out, err
 }

@@ -159,9 +159,10 @@ func TestSpouseByName(t *testing.T) {
 	marry := func(home int, name string) pagetest.Response {
 		return b.Post(at, pagetest.SlipRow("6", strconv.Itoa(home), "ho", strconv.Itoa(home), "nguoi", "1", "what", "ket-hon", "value", name, "date", "18")).Is(200)
 	}
-	marry(1, "vo thi hanh").MustContain("Vợ/chồng là Võ Thị Hạnh")
-	marry(6, "Lê Văn Một") // her collaborator reports it too
-	press(b, marry(2, "Võ Thị Lan").MustContain("Là ai?", "hộ 1-7"), "hộ 1-8")
+	const onlyHanh = "Võ Thị Hạnh, 31 tuổi"
+	press(b, marry(1, "vo thi hanh").MustContain("Là ai?"), onlyHanh).MustContain("Vợ/chồng là " + onlyHanh)
+	marry(6, "Lê Văn Một").MustContain("Vợ/chồng là Lê Văn Một") // her collaborator reports it too, and his record names her
+	press(b, marry(2, "Võ Thị Lan").MustContain("Là ai?", "Thôn 1, hộ 1-7, là chủ hộ"), "hộ 1-8")
 	press(b, marry(3, "Đỗ Mai").MustContain("Là ai?", "Đỗ Thị Mai"), "không có trong sổ")
 	b.Post(at, pagetest.SlipRow("4", "in", "ho", "4", "member.name", "Nay Thị Xuân", "member.sex", "female", "member.born", "1995", "member.relation", "8", "member.marital", "1", "date", "10"))
 	marry(4, "Nay Thị Xuân")

@@ -46,7 +46,7 @@ func TestBrideArrivesOnTheSlip(t *testing.T) {
 		{"married", "1", "2", "18", "Sầm Thị Dịu", "", both, "2 1"},
 		{"single, short name", "1", "1", "18", "sam diu", "", both, "2 1"},
 		{"by line", "1", "2", "18", "1/4", "", both, "2 1"},
-		{"other household", "2", "2", "18", "Sầm Thị Dịu", "", both, "2 1"},
+		{"other household", "2", "2", "18", "Sầm Thị Dịu", "Sầm Thị Dịu", both, "2 1"},
 		{"asked", "2", "2", "18", "Sầm Dịu", "Sầm Thị Dịu", both, "2 1"},
 		{"after the wedding", "1", "2", "19", "Sầm Thị Dịu", "", one, "1 0"},
 	} {

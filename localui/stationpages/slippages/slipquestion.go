@@ -186,7 +186,7 @@ func (sv slipView) outside() pagekit.AnswerButton {
 // candidate describes a person well enough to tell namesakes apart.
 func (sv slipView) candidate(id population.ID) string {
 	p := sv.view.Person(id)
-	return sv.Text("slip.candidate", "name", p.Name, "born", p.Born.Vi(), "home", pagekit.HouseholdName(sv.view, p))
+	return p.Name + ", " + sv.TellApart(sv.view, p, sv.book.Today)
 }
 
 // household describes a household that a slip row may mean, and the person whom the row would then refer to.

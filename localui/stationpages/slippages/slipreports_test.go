@@ -322,9 +322,15 @@ func TestWeddingBetweenAreasCountsOnce(t *testing.T) {
 					}
 					w.b.Post("/ghi/chuyen-trong-xa", values).Is(200)
 					w.wantOpen(0)
-				} else {
-					w.b.ApproveSlip(w.slip(uint32(step - '0'))).MustContain(`class="tag good" id="s-state"`)
+					continue
 				}
+
+				// Only the first report needs an answer, and not even that once the two share a household.
+				slip := w.slip(uint32(step - '0'))
+				if i == 0 {
+					press(w.b, w.b.Get(slip).MustContain("Là ai?"), map[rune]string{'1': "Lê Thị Hoa", '2': "Mai Văn Lộc"}[step])
+				}
+				w.b.ApproveSlip(slip).MustContain(`class="tag good" id="s-state"`)
 			}
 			if m := w.wantEntries(population.KindMarriage, 1)[0].(population.Marriage); m.B == 0 {
 				t.Errorf("got a marriage to the name %q, want one of two residents", m.OtherName)

@@ -205,6 +205,8 @@ func (sv slipView) notes(r slip.Row, j slipentry.CheckedRow) (out []rowNote) {
 		out = append(out, rowNote{"waits", pagekit.Finding{Text: sv.Text("slip.spouse", "who", sv.candidate(p.ID)), Returns: []pagekit.AnswerButton{sv.outside()}}})
 	} else if slices.Equal(r.Values[slipentry.ColSpouse], []string{slipentry.Outside}) {
 		out = append(out, rowNote{"waits", pagekit.Finding{Text: sv.Text("slip.outside"), Returns: []pagekit.AnswerButton{{Name: slipentry.ColSpouse, Value: "", Label: sv.Text("slip.ask_again")}}}})
+	} else if slipentry.IsSpouseFromElsewhere(r) {
+		add("waits", sv.Text("slip.spouse_elsewhere"))
 	}
 	if diskspace.IsFull(j.Unchecked) { // the row itself may be right
 		add("waits", sv.Text("slip.unchecked_disk"))
