@@ -6,6 +6,7 @@ import {readNewDate, withSlashes} from './keypad.js';
 import {matcher, searchKey, spacedKey} from './names.js';
 import {cellOf, everyone, isID, joins, MARRIED, memberOf, splitPersons, T} from './overlay.js';
 import {valueText} from './rows.js';
+import {ELSEWHERE} from './spouse.js';
 
 /** @typedef {{name: string, kind: string, label: string, must?: boolean, choices?: string, by?: Record<string, object>, labels?: any}} Column */
 /** @typedef {{value: string, text: string, problem?: string}} Cell the stored value, and its text on the screen */
@@ -136,6 +137,7 @@ export class Reading {
       else delete values[name];
     }
     if (values.ho?.[0] !== this.saved?.ho?.[0]) delete values.founder;
+    if (values.value?.[0] !== this.saved?.value?.[0]) delete values[ELSEWHERE];
     return withFounder(this.table.no, values, this.home);
   }
 

@@ -11,6 +11,7 @@ import {areaTitle, route} from './lists.js';
 import {cellOf, eventDate, everyone, HEAD, isID, joins, leaves, memberOf, opensHome, subjectsOf, T} from './overlay.js';
 import {acceptButton} from './refusal.js';
 import {findingText, rowTitle, subject} from './rows.js';
+import {ELSEWHERE} from './spouse.js';
 import {newRef} from './work.js';
 
 const one = (values, name) => (values[name] || [])[0] || '';
@@ -112,10 +113,11 @@ class Entry {
     this.shape();
   }
   put(values) {
-    this.rest = Object.fromEntries(Object.entries(values).filter(([name]) => !this.fields.has(name))); // of another release: kept
+    this.rest = Object.fromEntries(Object.entries(values).filter(([name]) => !this.fields.has(name) && name !== ELSEWHERE)); // of another release: kept
     for (const [name, f] of this.fields) {
       if (name === 'value') f.become(one(values, 'what'));
       if (one(values, name)) f.set(one(values, name));
+      if (f.elsewhere?.()) f.elsewhere().checked = ELSEWHERE in values;
     }
   }
   propose() {
@@ -150,6 +152,7 @@ class Entry {
     for (const [name, f] of this.fields) {
       const v = f.el.hidden ? '' : f.get();
       if (v) out[name] = [v];
+      if (f.elsewhere?.()?.checked) out[ELSEWHERE] = ['1'];
     }
     return withFounder(this.table.no, out, this.had ? this.work.homeOf(this.area, this.had.row) : this.home);
   }

@@ -3,9 +3,9 @@
 import {age, ageText, asDate, dateCell, h, isDayOrYear, previousMonth, readDate, showDate} from './dom.js';
 import {fits} from './home.js';
 import {fillButton, insertSlashes, readNewDate, withSlashes} from './keypad.js';
-import {matcher, searchKey} from './names.js';
 import {cellOf, everyone, isID, memberOf, splitPersons, T} from './overlay.js';
 import {valueText} from './rows.js';
+import {spouse} from './spouse.js';
 
 let made = 0;
 const label = (col) => [col.label, !col.must && h('small', {}, ' (nếu biết)')];
@@ -156,29 +156,11 @@ function anew(col, ctx) {
     if (now === what) return;
     what = now;
     const how = col.by[what], c = {...how, name: 'member.' + what, label: col.label, must: true};
-    if (what === 'ket-hon') inner = spouse({...c, label: 'Vợ hoặc chồng là ai'}, ctx);
+    if (what === 'ket-hon') inner = spouse((...parts) => line({...c, label: 'Vợ hoặc chồng là ai'}, ...parts), ctx);
     else inner = how ? field(c, ctx) : null;
     box.replaceChildren(...(inner ? [inner.el] : []));
   };
-  return {el: box, become, get: () => (inner ? inner.get() : ''), set: (v) => { if (inner) inner.set(v); }, wants: () => (inner ? inner.wants() || (inner.get() ? '' : 'Chưa ghi thông tin mới') : '')};
-}
-// spouse is a name; who of the book is called so is offered.
-function spouse(col, {work, home}) {
-  const input = h('input', {type: 'text', autocomplete: 'off', autocapitalize: 'words'}), found = h('div.quick', {});
-  let chosen = null;
-  const pick = (p) => { chosen = p; input.value = p.name; found.replaceChildren(h('p.soft', {}, `✓ ${p.name}, hộ ${p.home.no}`)); input.dispatchEvent(new Event('change', {bubbles: true})); };
-  input.addEventListener('input', () => {
-    chosen = null;
-    const [no, line] = input.value.split('/').map((s) => s.trim());
-    const onLine = work.home(`${home?.area.id}~${no}`)?.members.filter((p) => String(p.order) === line) || [];
-    const name = input.value.trim(), matches = matcher(name);
-    const hits = line ? onLine : name.length < 3 ? [] : work.find(name).slice(0, 200).flatMap((x) => x.members).filter((p) => matches(searchKey(p.name))).slice(0, 4);
-    found.replaceChildren(...hits.map((p) => h('button.button', {type: 'button', onclick: () => pick(p)}, `${p.name}, hộ ${p.home.no}`)));
-  });
-  return {
-    el: line(col, input, found), get: () => (chosen ? cellOf(chosen) : input.value.normalize('NFC').trim()), wants: () => '',
-    set: (v) => { const p = work.people.get(v); if (p) pick(p); else input.value = v; },
-  };
+  return {el: box, become, elsewhere: () => inner?.elsewhere, get: () => (inner ? inner.get() : ''), set: (v) => { if (inner) inner.set(v); }, wants: () => (inner ? inner.wants() || (inner.get() ? '' : 'Chưa ghi thông tin mới') : '')};
 }
 
 // field makes the field of a column. ctx: work, table, home.

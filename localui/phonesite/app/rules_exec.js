@@ -604,4 +604,4 @@ OF THIS SOFTWARE, EVEN IF ADVISED OF THE POSSIBILITY OF SUCH DAMAGE.
 	}
 })();
 
-const RULES_SUM = 'sha256-8sD+UgKEoyshkyipljcZq/3E4Nqls1xl5QEgJOYa/7A=';
+const RULES_SUM = 'sha256-nzkHeiye+g15BmvVLgpdpKyPrLjPkDFQ/fndAvToY28=';
