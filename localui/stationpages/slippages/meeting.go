@@ -3,19 +3,15 @@ package slippages
 import (
 	"cmp"
 	"context"
-	"maps"
 	"net/http"
 	"slices"
 	"strconv"
-	"strings"
 
 	"tramxa/appliance/access"
-	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/fieldwork/round"
 	"tramxa/appliance/fieldwork/roundfile"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/fieldwork/visits"
-	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/match"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -24,8 +20,8 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// meetingBody is the data of the monthly meeting's sheets, one per area: the entries recorded
-// from the last slip, and the questions for the next visits.
+// meetingBody is the data of the monthly meeting's sheets, one per area: the events of
+// the month, and the questions for the next visits.
 type meetingBody struct {
 	Taken, Next string // months
 	Sheets      []meetingSheet
@@ -88,7 +84,7 @@ func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.V
 		} else if entries, err = allEntries(book, month); err != nil {
 			return err
 		}
-		taken := entriesByArea(v.Localizer, book, entries)
+		taken := eventsByArea(v.Localizer, book, entries)
 		rolls, unlisted, err := s.meetingRolls(r.Context(), book)
 		if err != nil {
 			return err
@@ -123,14 +119,6 @@ func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.V
 	}
 	v.KeepMonth(month)
 	return s.Show(w, v, http.StatusOK, "slipround", v.Text("round.title", "month", b.Next), b)
-}
-
-// allEntries returns the events of all areas that count in a month.
-func allEntries(book *register.View, month population.Period) ([]population.LiveEntry, error) {
-	var entries []population.LiveEntry
-	collect := func(l population.LiveEntry) bool { entries = append(entries, l); return true }
-	err := book.EntriesOfPeriod(month, collect, pagekit.EventKinds()...)
-	return entries, err
 }
 
 // meetingRolls returns the rolls of the open rounds. A round that cannot be read or computed is named in
@@ -222,67 +210,6 @@ func (s *Pages) askedQuestions(w localui.Localizer, book *register.View, area po
 		}
 	}
 	return asked
-}
-
-// entriesAbout returns the events that count in a month and concern the households or anybody who has lived in them,
-// in journal order.
-func entriesAbout(book *register.View, homes []population.ID, month population.Period) []population.LiveEntry {
-	found, persons, kinds := make(map[uint64]population.LiveEntry), make(map[population.ID]bool), pagekit.EventKinds()
-	read := func(t population.EntityType, id population.ID) []population.LiveEntry {
-		live := book.LiveEntries(population.Ref{Type: t, ID: id})
-		for _, l := range live {
-			if l.Entry.Counted() == month && slices.Contains(kinds, l.Entry.Kind()) {
-				found[l.Seq] = l
-			}
-		}
-		return live
-	}
-	for _, id := range homes {
-		for _, l := range read(population.TypeHousehold, id) {
-			for _, person := range population.Subjects(l.Entry) {
-				persons[person] = true
-			}
-		}
-	}
-	for id := range persons {
-		for _, t := range [...]population.EntityType{population.TypePerson, population.TypeHealth, population.TypeChildren} {
-			read(t, id)
-		}
-	}
-	return slices.SortedFunc(maps.Values(found), func(a, b population.LiveEntry) int { return cmp.Compare(a.Seq, b.Seq) })
-}
-
-// entriesByArea describes entries, which are in journal order, by area.
-func entriesByArea(w localui.Localizer, book *register.View, list []population.LiveEntry) map[population.ID][]meetingLine {
-	list = slices.DeleteFunc(list, func(l population.LiveEntry) bool {
-		first, is := l.Entry.(population.HouseholdOpened)
-		return is && len(first.Members) > 0 || review.IsReviewEntry(book, l) // initial registrations are not on slips
-	})
-	slices.Reverse(list)
-	out := make(map[population.ID][]meetingLine)
-	for _, l := range pagekit.OnePerCommand(book, list) {
-		home := book.Household(pagekit.HomeOf(book, l.Entry))
-		if about := population.Subjects(l.Entry); home == nil && len(about) > 0 {
-			if p := book.Person(about[0]); p != nil && len(p.Stays) > 0 {
-				home = book.Household(p.Stays[len(p.Stays)-1].Household)
-			}
-		}
-		if home == nil {
-			continue
-		}
-		e := pagekit.DescribeEntry(w, book, l.Seq, l.Entry, 0)
-		var names []string
-		for _, p := range e.People {
-			names = append(names, p.Label)
-		}
-		out[home.Area] = append(out[home.Area], meetingLine{Home: home.Number.String(), Who: strings.Join(names, ", "), Text: e.Kind + " " + e.When, order: home.Number})
-	}
-	for _, lines := range out {
-		smallsort.StableFunc(lines, func(a, b meetingLine) int {
-			return cmp.Or(cmp.Compare(a.order.Number, b.order.Number), cmp.Compare(a.Home, b.Home))
-		})
-	}
-	return out
 }
 
 func describeDuplicates(w localui.Localizer, book *register.View, found []match.Duplicate) (out []string) {
