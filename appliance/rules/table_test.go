@@ -54,9 +54,9 @@ func runTables(t *testing.T, ask question) {
 	}
 }
 
-// unreachable lists the rules that no table can trigger; see guards_test.go. Package registrar tests A10 to A13 and V12,
+// unreachable lists the rules that no table can trigger; see guards_test.go. Package registrar tests A10 to A13, U05 and V12,
 // and package slippages tests L08, which phones lack.
-var unreachable = map[string]bool{"G06": true, "A08": true, "A10": true, "A11": true, "A12": true, "A13": true, "L08": true, "V12": true}
+var unreachable = map[string]bool{"G06": true, "A08": true, "A10": true, "A11": true, "A12": true, "A13": true, "L08": true, "U05": true, "V12": true}
 
 type step struct {
 	no   int

@@ -1,5 +1,5 @@
-// Package users lists and adds a station's users and sets their passwords. A user is an entry in the register;
-// her password is an account in package auth, and stays on this machine.
+// Package users lists, adds and edits a station's users and collaborators, and sets the users' passwords. A user is an entry
+// in the register; her password is an account in package auth, and stays on this machine.
 package users
 
 import (
@@ -58,6 +58,7 @@ type New struct {
 
 // Add records a user and, unless the Result has findings, sets her password. If only the first step
 // succeeds, SetPassword completes the second. The console acts as the first head who is not disabled.
+// Add returns a [RenameError] if q.Collaborator has another name, because a new login is no way to rename or replace her.
 func (m Manager) Add(ctx context.Context, by access.Caller, q New) (u population.User, r registrar.Result, err error) {
 	q.Login = auth.NormalizeLogin(q.Login)
 	actor, cmd := by.Number, registrar.Command{Key: q.Key}
@@ -68,6 +69,9 @@ func (m Manager) Add(ctx context.Context, by access.Caller, q New) (u population
 			}
 		}
 		for _, e := range m.entries(v, q) {
+			if old, renamed := v.Territory().RenamedBy(e); renamed {
+				return &RenameError{old}
+			}
 			cmd.Entries = append(cmd.Entries, population.Normalize(e))
 		}
 		return auth.CheckNewPassword(q.Password, q.Login, q.Name)

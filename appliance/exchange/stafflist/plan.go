@@ -28,13 +28,16 @@ const (
 	BadDate      Reason = "bad_date"      // unreadable, in the future, or the end before the start
 	BadAnswer    Reason = "bad_answer"    // neither yes nor no
 	WhichPerson  Reason = "which_person"  // the book has several collaborators of that name
+	Unanswered   Reason = "unanswered"    // only the name says that she is Outcome.Namesake
 )
 
 // Options configures NewPlan.
 type Options struct {
-	Today    population.Date
-	From     population.Date // for rows without a date
-	Separate []int           // indexes of rows that are a different person from an earlier row with the same name
+	Today population.Date
+	From  population.Date // for rows without a date
+
+	// Same has the user's answers by the index of the row: whether the row's person is its Outcome.Namesake.
+	Same map[int]bool
 }
 
 // Outcome describes what the import will do with one row.
@@ -46,11 +49,14 @@ type Outcome struct {
 	Reason Reason // empty if the row is imported
 	Detail string // the cell or line that Reason refers to
 
-	New      bool // adds a collaborator
-	Known    bool // the register already has the row's data
-	Past     bool // the area has another collaborator today
-	Namesake int  // line of an earlier row that has the same name and no distinguishing data
+	New   bool // adds a collaborator
+	Known bool // the register already has the row's data
+	Past  bool // the area has another collaborator today
 
+	Replaces []string  // the names of the other collaborators who have the areas today
+	Namesake *Namesake // whom the row may mean; nil unless only the user can tell
+
+	index          int // in Plan.Rows
 	until, joined  population.Date
 	health, family population.TriState
 	who            *territory.Collaborator
@@ -68,7 +74,7 @@ func NewPlan(l *List, m *territory.Map, o Options) *Plan {
 	p := &Plan{Rows: make([]Outcome, len(l.Rows))}
 	for i, row := range l.Rows {
 		r := &p.Rows[i]
-		*r = Outcome{Row: row, Name: strings.TrimSpace(row.Cells[colName] + " " + row.Cells[colGivenName]), Reason: row.Skip}
+		*r = Outcome{Row: row, index: i, Name: strings.TrimSpace(row.Cells[colName] + " " + row.Cells[colGivenName]), Reason: row.Skip}
 		if r.Reason == "" {
 			r.Reason, r.Detail = r.parse(l, o)
 		}
@@ -79,7 +85,14 @@ func NewPlan(l *List, m *territory.Map, o Options) *Plan {
 			r.Reason, r.Detail = p.conflict(i)
 		}
 	}
+
 	p.identify(m, o)
+	for i := range p.Rows {
+		if r := &p.Rows[i]; r.Reason == "" || r.Reason == Unanswered {
+			r.Replaces = r.otherHolders(m)
+		}
+	}
+
 	p.write(m, o)
 	return p
 }
@@ -192,82 +205,6 @@ func (p *Plan) conflict(i int) (Reason, string) {
 
 func (r *Outcome) has(id population.ID) bool { return slices.Contains(r.Areas, id) }
 
-// identify groups the rows by person and matches each person to an existing or new collaborator.
-func (p *Plan) identify(m *territory.Map, o Options) {
-	var groups [][]*Outcome
-	for i := range p.Rows {
-		r := &p.Rows[i]
-		if r.Reason != "" {
-			continue
-		}
-		g := slices.IndexFunc(groups, func(g []*Outcome) bool {
-			a, b := g[0].Cells[colIdentity], r.Cells[colIdentity]
-			return population.SpellingKey(g[0].Name) == population.SpellingKey(r.Name) && (a == b || a == "" || b == "")
-		})
-		if g >= 0 {
-			r.Namesake = groups[g][0].Line
-		}
-		if g < 0 || slices.Contains(o.Separate, i) || areTwoHolders(m, r, groups[g][0]) {
-			g = len(groups)
-			groups = append(groups, nil)
-		}
-		groups[g] = append(groups[g], r)
-	}
-	bound := make(map[uint32]bool)
-	bind := func(g []*Outcome, c territory.Collaborator) {
-		bound[c.Number] = true
-		for _, r := range g {
-			r.who = &c
-		}
-	}
-	for _, g := range groups {
-		for _, r := range g {
-			if n := holder(m, r); n != 0 && r.who == nil && !bound[n] {
-				bind(g, m.Collaborator(n, territory.Now))
-			}
-		}
-	}
-	next := m.NextCollaboratorNumber()
-	for _, g := range groups {
-		if g[0].who != nil {
-			continue
-		}
-		same := slices.DeleteFunc(m.Collaborators(), func(c territory.Collaborator) bool {
-			return bound[c.Number] || c.Left || population.SpellingKey(c.Name) != population.SpellingKey(g[0].Name)
-		})
-		switch len(same) {
-		case 0:
-			bind(g, territory.Collaborator{Number: next, Name: g[0].Name})
-			g[0].New = true
-			next++
-		case 1:
-			bind(g, same[0])
-		default:
-			for _, r := range g {
-				r.Reason = WhichPerson
-			}
-		}
-	}
-}
-
-// areTwoHolders reports whether the areas of a and b show them to be two existing collaborators.
-func areTwoHolders(m *territory.Map, a, b *Outcome) bool {
-	x, y := holder(m, a), holder(m, b)
-	return x != 0 && y != 0 && x != y
-}
-
-// holder returns the collaborator who has the row's name and has or had one of the row's areas, or 0.
-func holder(m *territory.Map, r *Outcome) uint32 {
-	for _, id := range r.Areas {
-		for _, a := range slices.Backward(m.Assignments(id)) {
-			if population.SpellingKey(a.Collaborator.Name) == population.SpellingKey(r.Name) {
-				return a.Collaborator.Number
-			}
-		}
-	}
-	return 0
-}
-
 // write fills p.Entries: first the collaborators, then their area assignments in date order.
 func (p *Plan) write(m *territory.Map, o Options) {
 	var taken []*Outcome
@@ -313,6 +250,18 @@ func (p *Plan) write(m *territory.Map, o Options) {
 		held := after.AreasOf(r.who.Number)
 		r.Past = slices.ContainsFunc(r.Areas, func(id population.ID) bool { return !slices.Contains(held, id) })
 	}
+}
+
+// otherHolders returns the names of those who have the row's areas today, except the row's collaborator.
+func (r *Outcome) otherHolders(m *territory.Map) (names []string) {
+	for _, id := range r.Areas {
+		c := m.Area(id, territory.Now).Collaborator
+		isHers := r.who != nil && c.Number == r.who.Number
+		if c.Name != "" && !isHers && !slices.Contains(names, c.Name) {
+			names = append(names, c.Name)
+		}
+	}
+	return names
 }
 
 // assign adds an entry for the areas that are not already assigned to collaborator who on day from.

@@ -93,6 +93,49 @@ Lê Ly;5;01/01/2027;`, "- - - bad_date bad_date", "Ksor Mai,,,,", 3, ""},
 	}
 }
 
+func TestNamesakesNeedEvidenceOrAnAnswer(t *testing.T) {
+	const lan = "Nguyễn Thị Lan"
+	book := commune().WithEntries(options.Today,
+		population.CollaboratorDefined{Number: 10001, Name: lan},
+		population.AreasAssigned{Collaborator: 10001, Areas: []population.ID{population.NewID(1, 5)}, Date: population.Date{Year: 2020, Month: 1, Day: 1}})
+	for _, tt := range []struct {
+		name  string
+		m     *territory.Map
+		areas []int // of the rows, which all name Lan
+		same  map[int]bool
+		want  string // the collaborators of areas 1 to 5
+	}{
+		{"two rows", commune(), []int{1, 3}, nil, "[10001 0 0 0 0]"},
+		{"two rows of one woman", commune(), []int{1, 3}, map[int]bool{1: true}, "[10001 0 10001 0 0]"},
+		{"three women", commune(), []int{1, 2, 3}, map[int]bool{1: false, 2: false}, "[10001 10002 10003 0 0]"},
+		{"her own area", book, []int{5}, nil, "[0 0 0 0 10001]"},
+		{"another area", book, []int{1}, nil, "[0 0 0 0 10001]"},
+		{"she takes another area", book, []int{1}, map[int]bool{0: true}, "[10001 0 0 0 10001]"},
+		{"a namesake takes it", book, []int{1}, map[int]bool{0: false}, "[10002 0 0 0 10001]"},
+		{"a namesake above her", book, []int{1, 5}, map[int]bool{1: false}, "[10002 0 0 0 10001]"},
+		{"an unanswered namesake above her", book, []int{1, 5}, nil, "[0 0 0 0 10001]"},
+	} {
+		file := "Họ tên;ĐB"
+		for _, n := range tt.areas {
+			file += fmt.Sprintf("\n%s;%d", lan, n)
+		}
+		list, err := read(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		o := options
+		o.Same = tt.same
+		var got []uint32
+		for _, a := range tt.m.WithEntries(o.Today, stafflist.NewPlan(list, tt.m, o).Entries...).Areas(territory.Now) {
+			got = append(got, a.Collaborator.Number)
+		}
+		if fmt.Sprint(got) != tt.want {
+			t.Errorf("%s: got the collaborators %v, want %s", tt.name, got, tt.want)
+		}
+	}
+}
+
 func TestDates(t *testing.T) {
 	for _, tt := range []struct {
 		first, second, want string

@@ -29,6 +29,26 @@ type usersBody struct {
 	Key   string
 	Min   int
 	For   territory.Collaborator // collaborator who gets the new login; Number is 0 if none
+
+	Rename *renameForm
+}
+
+// renameForm repeats a user's form, with the question whether a collaborator's new name is a successor's.
+type renameForm struct {
+	Question *territorypages.RenameQuestion
+	Action   string
+	Typed    []localui.HiddenField
+	Date     string // of the handover
+}
+
+func newRenameForm(r *http.Request, question *territorypages.RenameQuestion) *renameForm {
+	form := &renameForm{Question: question, Action: r.URL.Path, Date: r.PostForm.Get("date")}
+	for _, name := range []string{"name", "role", "areas", "disabled"} {
+		for _, value := range r.PostForm[name] {
+			form.Typed = append(form.Typed, localui.HiddenField{Name: name, Value: value})
+		}
+	}
+	return form
 }
 
 var roleNames = map[string]population.Role{"1": population.RoleCollaborator, "2": population.RoleOfficer,
@@ -127,8 +147,11 @@ func (s *Pages) userAdd(w http.ResponseWriter, r *http.Request, v *localui.Visit
 	collaborator, _ := strconv.ParseUint(f.Get("ctv"), 10, 32)
 	a, err := s.TerritoryPages.AddUser(r.Context(), s.manager(v), v.Caller(), users.New{Key: key, Password: f.Get("password"), Collaborator: uint32(collaborator),
 		UserCreated: population.UserCreated{Login: b.New.Login, Name: b.New.Name, Role: role, Areas: readAreas(r)}})
+	renamed, isRenamed := errors.AsType[*users.RenameError](err)
 	switch b.Error = v.PasswordRefusal(err); {
 	case b.Error != "":
+	case isRenamed:
+		b.Error = v.Text("users.login_of_other", "name", renamed.Old.Name)
 	case errors.Is(err, registrar.ErrBadCommand):
 		return localui.ErrBadInput
 	case err != nil:
@@ -161,19 +184,35 @@ func (s *Pages) userChange(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if err != nil || !ok {
 		return localui.ErrBadInput
 	}
-	a, err := s.TerritoryPages.RecordFrom(r, v, func(book *register.View) []population.Entry {
-		e := population.UserChanged{Number: uint32(number), Name: r.PostForm.Get("name"), Role: role, Areas: readAreas(r), Disabled: r.PostForm.Get("disabled") != ""}
-		if u := book.User(e.Number); u != nil && u.Role == population.RoleCollaborator && role != u.Role {
-			e.Areas = nil // a former collaborator has no areas
+
+	form := r.PostForm
+	edit := users.UserEdit{
+		UserChanged: population.UserChanged{Number: uint32(number), Name: form.Get("name"), Role: role, Areas: readAreas(r), Disabled: form.Get("disabled") != ""},
+		Answer:      territorypages.RenameAnswer(form),
+		From:        territorypages.ParseDay(form.Get("date"), s.Today()),
+	}
+	var b usersBody
+	a, err := s.TerritoryPages.RecordFrom(r, v, func(book *register.View) ([]population.Entry, error) {
+		m := book.Territory()
+		if old, renamed := m.RenamedBy(edit.UserChanged); renamed { // in case the page is shown again
+			b.Rename = newRenameForm(r, territorypages.NewRenameQuestion(v.Localizer, m, old, form))
 		}
-		return s.TerritoryPages.UserEntries(book, e)
+		return edit.Entries(book, s.Today(), s.CanRecord(population.KindAreasAssigned))
 	})
 	if err != nil {
-		return err
+		if b.Error, err = territorypages.EditRefusal(v.Localizer, err); err != nil {
+			return err
+		}
+		return s.usersShow(w, r, v, http.StatusUnprocessableEntity, b)
 	}
 	if a.Status != registrar.StatusRecorded {
-		return s.usersShow(w, r, v, http.StatusUnprocessableEntity, usersBody{Error: pagekit.FindingsText(a.Findings, v.Lang)})
+		b.Error = pagekit.FindingsText(a.Findings, v.Lang)
+		if a.Status == registrar.StatusAsk && edit.Answer == users.Successor { // this page takes no reasons
+			b.Error += " " + v.Text("users.hand_over_elsewhere")
+		}
+		return s.usersShow(w, r, v, http.StatusUnprocessableEntity, b)
 	}
+
 	if uint32(number) != v.User.Number {
 		s.Auth.EndSessions(uint32(number))
 	}

@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
 )
 
 // fillArea fills the area form with an existing area's values, or proposes the next number for
@@ -47,14 +48,26 @@ func collaboratorValue(c territory.Collaborator) string {
 }
 
 // collaboratorOptions returns the collaborators that the area form offers.
-func collaboratorOptions(v forms.Book, chosen string) (out []localui.OptionView) {
+func collaboratorOptions(w localui.Localizer, v forms.Book, chosen string) (out []localui.OptionView) {
 	book, ok := v.(*register.View)
 	if !ok {
 		return nil
 	}
-	for _, c := range book.Territory().Collaborators() {
+
+	m := book.Territory()
+	all := m.Collaborators()
+	named := make(map[string]int)
+	for _, c := range all {
+		named[population.PlainNameKey(c.Name)]++
+	}
+
+	for _, c := range all {
+		label := c.Name
+		if named[population.PlainNameKey(c.Name)] > 1 {
+			label = pagekit.CollaboratorLabel(w, m, c)
+		}
 		if value := collaboratorValue(c); value == chosen || !c.Left {
-			out = append(out, localui.OptionView{Value: value, Label: c.Name, On: value == chosen})
+			out = append(out, localui.OptionView{Value: value, Label: label, On: value == chosen})
 		}
 	}
 	return out

@@ -2,9 +2,11 @@ package pagekit
 
 import (
 	"strconv"
+	"strings"
 
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
 	"tramxa/localui"
 )
@@ -63,4 +65,16 @@ type CountTab struct {
 	Label, Href string
 	N           int
 	On          bool
+}
+
+// CollaboratorLabel returns a collaborator's name with her areas, which tell her from a namesake.
+func CollaboratorLabel(w localui.Localizer, m *territory.Map, c territory.Collaborator) string {
+	var areas []string
+	for _, id := range m.AreasOf(c.Number) {
+		areas = append(areas, w.Text("area.name", "n", m.Area(id, territory.Now).Number))
+	}
+	if len(areas) == 0 {
+		return w.Text("collaborators.without_area", "name", c.Name)
+	}
+	return c.Name + " (" + strings.Join(areas, ", ") + ")"
 }

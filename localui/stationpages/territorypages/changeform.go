@@ -23,6 +23,7 @@ type changeForm struct {
 	Date      string
 	Error     string
 	Questions []pagekit.Finding // soft findings; the form asks for a reason
+	asksWho   bool              // the form shows the RenameQuestion
 }
 
 // Unasked returns the hidden fields for the reasons whose questions are not shown.
@@ -41,7 +42,7 @@ func (s *Pages) newChangeForm(r *http.Request, v *localui.Visit) (*changeForm, e
 	return f, err
 }
 
-func (f *changeForm) failed() bool { return f.Error != "" || len(f.Questions) > 0 }
+func (f *changeForm) failed() bool { return f.Error != "" || len(f.Questions) > 0 || f.asksWho }
 
 func (f *changeForm) status() int {
 	if f.failed() {
@@ -52,9 +53,18 @@ func (f *changeForm) status() int {
 
 // day parses the form's date. If the date is invalid, day sets f.Error.
 func (f *changeForm) day(w localui.Localizer, today population.Date) population.Date {
-	d, err := population.ParseViDateNear(forms.WithYear(f.Date, today), today)
-	if err != nil || !d.Exact() {
+	d := ParseDay(f.Date, today)
+	if d.IsZero() {
 		f.Error = w.Text("territory.bad_date")
+	}
+	return d
+}
+
+// ParseDay returns the day that a user has typed, or the zero Date if text is not a whole date.
+func ParseDay(text string, today population.Date) population.Date {
+	d, err := population.ParseViDateNear(forms.WithYear(text, today), today)
+	if err != nil || !d.Exact() {
+		return population.Date{}
 	}
 	return d
 }

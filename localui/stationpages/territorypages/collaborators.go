@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
+	"tramxa/appliance/users"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
 )
@@ -88,6 +89,7 @@ type collaboratorBody struct {
 	Health, Family []localui.OptionView
 	Areas          []localui.OptionView
 	Held           []population.ID // when the form was opened; only ticks that differ from these are saved
+	Rename         *RenameQuestion
 }
 
 var answers = map[string]population.TriState{"co": population.Yes, "khong": population.No}
@@ -143,6 +145,9 @@ func (s *Pages) collaboratorShow(w http.ResponseWriter, r *http.Request, v *loca
 			ticked = f.ids("areas")
 			c.HealthWorker, c.FamilyWorker = answers[f.Values.Get("health")], answers[f.Values.Get("family")]
 		}
+		if f.asksWho || RenameAnswer(f.Values) != "" { // the answer outlasts another error or question
+			b.Rename = NewRenameQuestion(v.Localizer, m, c, f.Values)
+		}
 		b.Health, b.Family = answerOptions(v.Localizer, c.HealthWorker), answerOptions(v.Localizer, c.FamilyWorker)
 		b.Areas = AreaOptions(v.Localizer, book, c.Number, ticked)
 		return nil
@@ -176,56 +181,56 @@ func (s *Pages) collaboratorPost(w http.ResponseWriter, r *http.Request, v *loca
 	if err != nil {
 		return err
 	}
+
 	err = s.submit(r, v, f, func(book *register.View) ([]population.Entry, error) {
 		m := book.Territory()
 		old, err := requestedCollaborator(r, m)
 		if err != nil {
 			return nil, err
 		}
-		day := f.day(v.Localizer, s.Today())
-		c := old
-		c.Number = cmp.Or(c.Number, m.NextCollaboratorNumber())
-		c.HealthWorker, c.FamilyWorker = answers[f.Values.Get("health")], answers[f.Values.Get("family")]
-		if c.Name, err = population.CleanName(f.Values.Get("name")); err != nil || c.Name == "" {
-			f.Error = v.Text("collaborators.bad_name")
+
+		edit := f.collaboratorEdit(v.Localizer, old.Number, s.Today())
+		if f.failed() {
+			return nil, nil
 		}
-		c.Joined = population.Date{}
-		if joined := strings.TrimSpace(f.Values.Get("joined")); joined != "" {
-			if c.Joined, err = population.ParseViDate(joined); err != nil {
-				f.Error = v.Text("collaborators.bad_joined")
-			}
+
+		entries, err := edit.Entries(m, s.Today())
+		if err != nil {
+			f.asksWho = true
+			f.Error, err = EditRefusal(v.Localizer, err)
 		}
-		var entries []population.Entry
-		if c != old {
-			entries = append(entries, c.Entry(day))
-		}
-		// The assignments may have changed since the form was shown, so only the boxes that the user changed count.
-		held := m.AreasOf(c.Number)
-		shown, ticked := f.ids("held"), f.ids("areas")
-		gained := without(ticked, slices.Concat(held, shown))
-		lost := without(without(shown, ticked), without(shown, held))
-		if len(entries)+len(gained)+len(lost) == 0 && day != s.Today() { // only the date changed, so backdate the assignment
-			gained = slices.DeleteFunc(held, func(id population.ID) bool {
-				return m.Area(id, day).Collaborator.Number == c.Number && m.Assignments(id)[0].From.After(day) != population.Yes
-			})
-		}
-		if len(gained) > 0 {
-			entries = append(entries, population.AreasAssigned{Collaborator: c.Number, Areas: gained, Date: day})
-		}
-		if len(lost) > 0 {
-			entries = append(entries, population.AreasAssigned{Areas: lost, Date: day})
-		}
-		return entries, nil
+		return entries, err
 	})
 	if err != nil {
 		return err
 	}
+
 	if f.failed() {
 		return s.collaboratorShow(w, r, v, f)
 	}
 	return localui.Redirect(w, r, pagekit.CollaboratorsPath+"?xong=1")
 }
 
-func without(ids, drop []population.ID) []population.ID {
-	return slices.DeleteFunc(slices.Clone(ids), func(id population.ID) bool { return slices.Contains(drop, id) })
+// collaboratorEdit parses the form of collaborator n. If a value is invalid, it sets f.Error.
+func (f *changeForm) collaboratorEdit(w localui.Localizer, n uint32, today population.Date) users.CollaboratorEdit {
+	edit := users.CollaboratorEdit{
+		Number:       n,
+		HealthWorker: answers[f.Values.Get("health")],
+		FamilyWorker: answers[f.Values.Get("family")],
+		Areas:        f.ids("areas"),
+		Shown:        f.ids("held"),
+		From:         f.day(w, today),
+		Answer:       RenameAnswer(f.Values),
+	}
+
+	var err error
+	if edit.Name, err = population.CleanName(f.Values.Get("name")); err != nil || edit.Name == "" {
+		f.Error = w.Text("collaborators.bad_name")
+	}
+	if joined := strings.TrimSpace(f.Values.Get("joined")); joined != "" {
+		if edit.Joined, err = population.ParseViDate(joined); err != nil {
+			f.Error = w.Text("collaborators.bad_joined")
+		}
+	}
+	return edit
 }

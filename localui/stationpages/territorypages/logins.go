@@ -3,7 +3,6 @@ package territorypages
 import (
 	"context"
 	"net/http"
-	"slices"
 	"strconv"
 
 	"tramxa/appliance/access"
@@ -25,34 +24,15 @@ func CollaboratorWithoutLogin(m *territory.Map, number string) territory.Collabo
 	return territory.Collaborator{}
 }
 
-// UserEntries returns the entries that leave a user with exactly the areas in e. A UserChanged
-// entry assigns only the areas that differ from the user's previous entry, so if the areas have
-// since changed on another page, an extra entry first brings the list up to date.
-func (s *Pages) UserEntries(book *register.View, e population.UserChanged) []population.Entry {
-	m, u := book.Territory(), book.User(e.Number)
-	held := m.AreasOf(e.Number)
-	var entries []population.Entry
-	if u != nil && u.Role == population.RoleCollaborator && len(without(held, u.Areas))+len(without(u.Areas, held)) > 0 {
-		entries = append(entries, population.UserChanged{Number: u.Number, Name: u.Name, Role: u.Role, Areas: held, Disabled: u.Disabled})
-	}
-	entries = append(entries, e)
-	after := m.WithEntries(s.Today(), entries...)
-	passedOn := slices.DeleteFunc(without(held, e.Areas), func(id population.ID) bool { return after.Area(id, territory.Now).Collaborator.Number == 0 })
-	if len(passedOn) > 0 && s.CanRecord(population.KindAreasAssigned) { // to a user whose old entry lists it too
-		entries = append(entries, population.AreasAssigned{Areas: passedOn, Date: s.Today()})
-	}
-	return entries
-}
-
 // RecordFrom is like Record for entries that build derives from the book. It blocks other changes to
 // hamlets and areas until the entries are recorded.
-func (s *Pages) RecordFrom(r *http.Request, v *localui.Visit, build func(*register.View) []population.Entry) (registrar.Result, error) {
+func (s *Pages) RecordFrom(r *http.Request, v *localui.Visit, build func(*register.View) ([]population.Entry, error)) (registrar.Result, error) {
 	s.territoryMu.Lock()
 	defer s.territoryMu.Unlock()
 	var entries []population.Entry
-	err := s.View(r.Context(), func(book *register.View) error {
-		entries = build(book)
-		return nil
+	err := s.View(r.Context(), func(book *register.View) (err error) {
+		entries, err = build(book)
+		return err
 	})
 	if err != nil {
 		return registrar.Result{}, err

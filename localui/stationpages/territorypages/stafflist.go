@@ -25,7 +25,8 @@ type staffListBody struct {
 	Warnings             []string
 	Rows                 []staffRow // the accepted ones
 	Left                 []localui.Refusal
-	Doubtful             bool // one of the Rows replaces a collaborator or has a namesake
+	Namesakes            []namesakeQuestion
+	Doubtful             bool // one of the Rows replaces a collaborator
 	Preview              localui.Preview
 	Changes              bool
 	AskOrder, MonthFirst bool // of day and month in the dates
@@ -41,11 +42,16 @@ type staffListBody struct {
 
 type staffRow struct {
 	stafflist.Outcome
-	Index    int
-	Places   string
-	Result   string
-	Separate bool
+	Places string
+	Result string
 }
+
+// namesakeQuestion asks whether a row means its [stafflist.Namesake].
+type namesakeQuestion struct {
+	Field, Text, Answer string
+}
+
+func namesakeField(row int) string { return "trung-ten." + strconv.Itoa(row) }
 
 var staffReasons = map[stafflist.Reason]string{
 	stafflist.NotData:      "stafflist.not_data",
@@ -59,6 +65,7 @@ var staffReasons = map[stafflist.Reason]string{
 	stafflist.BadDate:      "stafflist.bad_date",
 	stafflist.BadAnswer:    "stafflist.bad_answer",
 	stafflist.WhichPerson:  "stafflist.which_person",
+	stafflist.Unanswered:   "stafflist.unanswered",
 }
 
 // staffListPost previews an uploaded list of collaborators, and records it once the user confirms.
@@ -127,7 +134,7 @@ func (b *staffListBody) preview(w localui.Localizer) localui.Preview {
 	}
 	p.Accepted = w.Text("stafflist.preview", "n", w.Num(len(b.Rows)), "left", w.Num(len(b.Left)))
 	p.Back = pagekit.CollaboratorsPath
-	if b.Changes {
+	if b.Changes || len(b.Namesakes) > 0 { // an answer may add changes
 		p.Verb, p.Name, p.Value = w.Text("stafflist.save"), "ghi", "1"
 	}
 	return p
@@ -136,54 +143,87 @@ func (b *staffListBody) preview(w localui.Localizer) localui.Preview {
 // plan compares the uploaded list of collaborators with the book and fills in the preview's rows.
 func (b *staffListBody) plan(w localui.Localizer, book *register.View, list *stafflist.List, today population.Date) *stafflist.Plan {
 	m, f := book.Territory(), b.Form
-	areas := m.Areas(territory.Now)
-	assigned := slices.DeleteFunc(slices.Clone(areas), func(a territory.Area) bool { return len(m.Assignments(a.ID)) == 0 })
-	first := 2*len(assigned) < len(areas)
-	if opened := book.Opening().Date; !f.Values.Has("date") && first && opened.Exact() && opened.Before(today) == population.Yes {
-		f.Date = opened.Vi() // most areas were never assigned, so backdate the list to cover the first reports
+	if !f.Values.Has("date") {
+		f.Date = proposedDay(book, list, today).Vi()
 	}
-	o := stafflist.Options{Today: today, From: f.day(w, today)}
+
+	o := stafflist.Options{Today: today, From: f.day(w, today), Same: make(map[int]bool)}
 	if o.From.After(today) == population.Yes {
 		f.Error = w.Text("territory.bad_date")
 	}
 	if f.failed() {
 		o.From = today
 	}
-	for _, text := range f.Values["rieng"] {
-		if i, err := strconv.Atoi(text); err == nil {
-			o.Separate = append(o.Separate, i)
+	for i := range list.Rows {
+		if answer, ok := answers[f.Values.Get(namesakeField(i))]; ok {
+			o.Same[i] = answer == population.Yes
 		}
 	}
+
 	plan := stafflist.NewPlan(list, m, o)
 	b.Changes = len(plan.Entries) > 0
 	for i, out := range plan.Rows {
-		row := staffRow{Outcome: out, Index: i, Separate: slices.Contains(o.Separate, i)}
+		if out.Namesake != nil {
+			field := namesakeField(i)
+			b.Namesakes = append(b.Namesakes, namesakeQuestion{field, namesakeText(w, book, out), f.Values.Get(field)})
+		}
 		if out.Reason != "" {
 			why := w.Text(staffReasons[out.Reason], "text", out.Detail)
 			b.Left = append(b.Left, localui.Refusal{Where: sheetgrid.RowPlace(w, out.Sheet, out.Line), What: out.Name, Why: why})
 			continue
 		}
-		var places, replaced []string
-		for _, id := range out.Areas {
-			places = append(places, w.AreaName(book.Area(id)))
-			if name := pagekit.CollaboratorName(book, id, territory.Now); name != "" && population.SpellingKey(name) != population.SpellingKey(out.Name) && !slices.Contains(replaced, name) {
-				replaced = append(replaced, name)
-			}
-		}
-		switch row.Places = strings.Join(places, ", "); {
-		case out.Past:
-			row.Result = w.Text("stafflist.past")
-		case out.Known:
-			row.Result = w.Text("stafflist.known")
-		case len(replaced) > 0:
-			row.Result = w.Text("stafflist.replaces", "name", strings.Join(replaced, ", "))
-		case out.New:
-			row.Result = w.Text("stafflist.added")
-		default:
-			row.Result = w.Text("stafflist.assigned")
-		}
-		b.Doubtful = b.Doubtful || !out.Known && (len(replaced) > 0 || out.Namesake != 0)
-		b.Rows = append(b.Rows, row)
+
+		b.Doubtful = b.Doubtful || !out.Known && len(out.Replaces) > 0
+		b.Rows = append(b.Rows, staffRow{out, placesOf(w, book, out), resultOf(w, out)})
 	}
 	return plan
+}
+
+// proposedDay returns the first day of the rows that have no date. A commune's first list is backdated to the book's opening, to
+// cover the first reports. A list that replaces somebody is not, because her successor would get her past pay.
+func proposedDay(book *register.View, list *stafflist.List, today population.Date) population.Date {
+	m, opened := book.Territory(), book.Opening().Date
+	areas := m.Areas(territory.Now)
+	assigned := slices.DeleteFunc(slices.Clone(areas), func(a territory.Area) bool { return len(m.Assignments(a.ID)) == 0 })
+	isFirstList := 2*len(assigned) < len(areas)
+	if !isFirstList || !opened.Exact() || opened.Before(today) != population.Yes {
+		return today
+	}
+
+	plan := stafflist.NewPlan(list, m, stafflist.Options{Today: today, From: today})
+	if slices.ContainsFunc(plan.Rows, func(out stafflist.Outcome) bool { return len(out.Replaces) > 0 }) {
+		return today
+	}
+	return opened
+}
+
+func namesakeText(w localui.Localizer, book *register.View, out stafflist.Outcome) string {
+	row := w.Text("stafflist.namesake", "line", out.Line, "name", out.Name, "places", placesOf(w, book, out))
+	if out.Namesake.Line != 0 {
+		return w.Text("stafflist.same_as_row", "row", row, "line", out.Namesake.Line)
+	}
+	return w.Text("stafflist.same_as_known", "row", row, "name", pagekit.CollaboratorLabel(w, book.Territory(), out.Namesake.Collaborator))
+}
+
+func placesOf(w localui.Localizer, book *register.View, out stafflist.Outcome) string {
+	var places []string
+	for _, id := range out.Areas {
+		places = append(places, w.AreaName(book.Area(id)))
+	}
+	return strings.Join(places, ", ")
+}
+
+// resultOf says what the import does with an accepted row.
+func resultOf(w localui.Localizer, out stafflist.Outcome) string {
+	switch {
+	case out.Past:
+		return w.Text("stafflist.past")
+	case out.Known:
+		return w.Text("stafflist.known")
+	case len(out.Replaces) > 0:
+		return w.Text("stafflist.replaces", "name", strings.Join(out.Replaces, ", "))
+	case out.New:
+		return w.Text("stafflist.added")
+	}
+	return w.Text("stafflist.assigned")
 }
