@@ -93,8 +93,13 @@ func (v *view) methods() panel {
 		return panel{Title: p.Title, Sentences: v.sayRates("any_method", "modern_method")}
 	case noCouples && v.booksArePart(), !f.Known && f.Unrecorded > 0:
 		return panel{Title: p.Title, Sentences: v.texts("atlas.methods_unrecorded")}
+	case !f.Known && f.Unknown > 0:
+		return panel{Title: p.Title, Sentences: v.texts("atlas.methods_unlisted")}
 	case f.Unrecorded > 0:
 		p.Note += " " + v.Text("atlas.methods_left_out", "n", f.Unrecorded)
+	}
+	if unknown := v.current(named("any_method")).Unknown; unknown > 0 {
+		p.Note += " " + v.Text("atlas.methods_unknown", "n", v.disclosed("", unknown).Text)
 	}
 	if v.booksArePart() {
 		p.Note += " " + v.Text("atlas.trend_books_only")

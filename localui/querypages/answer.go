@@ -179,7 +179,7 @@ func (a *answerer) shareNote() string {
 func (a *answerer) download(ctx context.Context, w http.ResponseWriter, format string) (err error) {
 	f := &File{Table: a.table.Sheet(a.Lang, a.share), Name: "so-lieu-" + a.table.To.String(), Labels: len(a.Rows), HasTotal: true,
 		Footer: a.Text("ask.footer", "place", a.table.Place.In(a.Lang), "day", a.Today().Vi())}
-	if a.table.MostlyUndecided() { // the counts must not be read without the answer, which is the first note
+	if a.table.AtLeast { // the counts must not be read without the answer, which is the first note
 		f.Title, f.Notes = f.Title+" "+f.Notes[0], f.Notes[1:]
 	}
 	if a.Column != "" {

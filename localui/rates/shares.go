@@ -64,6 +64,8 @@ func (t *Territory) shareTerms(i indicator.Indicator, p Part, m report.Months) (
 		if i.Health && s.isApproximate() && books.Unrecorded > 0 {
 			rows = t.withoutUnrecorded(i, p, m, rows)
 		}
+	case s.base == couplesID && books.Unknown > 0: // releases up to 0.7.0 signed unlisted wives without a remark
+		ok = false
 	case !t.hasEnded(m), p.Report.Unreported, p.Report.NoData:
 		ok = false
 	case s.isApproximate():
@@ -108,12 +110,14 @@ func printedCounts(i indicator.Indicator, f indicator.Figure) [2]int {
 // read returns the terms of s, the definition of i, in r. ok is false unless they cover the same places and months.
 func (s share) read(i indicator.Indicator, r *report.Report, onlyPaper bool) (t terms, ok bool) {
 	count, base := reports.RowOf(r, s.count), reports.RowOf(r, s.base)
+	unlisted := 0
 	if notUsing := reports.RowOf(r, notUsingID); s.base == couplesID && notUsing.MayOvercount() {
-		// Some book has no methods from before it opened. In a province, a fiftieth of the couples may be in such books.
+		// Some area lacks its list of methods. In a province, a fiftieth of the couples may be in such areas.
 		if !isAdded(count) || 50*notUsing.Unclassified > base.Value {
 			return t, false
 		}
-		base.Value -= notUsing.Unclassified
+		unlisted = notUsing.Unclassified
+		base.Value -= unlisted
 	}
 	less := report.Row{Incomplete: base.Incomplete}
 	if s.less != "" {
@@ -137,6 +141,7 @@ func (s share) read(i indicator.Indicator, r *report.Report, onlyPaper bool) (t 
 		t.unknown = max(0, base.Unclassified-count.Unclassified)
 		t.count -= t.unknown
 	case i.Health:
+		t.unknown = unlisted
 		ok = ok && (s.isApproximate() || t.count <= of)
 	default: // these definitions divide by the cases whose age or birth order is known
 		t.unknown = max(0, count.Unclassified-base.Unclassified)

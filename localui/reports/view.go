@@ -40,6 +40,7 @@ type monthRow struct {
 	N                      int
 	Blank, Incomplete      bool
 	Carried, Unclassified  int
+	MayOvercount           bool // N includes the unclassified persons
 	Paper                  int
 	LacksHref              string      // the list of the unclassified persons
 	Before                 *report.Row // the row a year earlier
@@ -101,7 +102,7 @@ func (b *View) Fill(w localui.Localizer, rep *report.Report, href string) {
 			Code: row.Code, Name: RowName(w, row), Unit: row.UnitVi, N: row.Value,
 			Sub: strings.Contains(row.Code, "."), Provisional: row.Provisional, Heading: row.Heading,
 			Blank: row.Blank || row.Unknown, Incomplete: row.Incomplete,
-			Carried: row.Carried, Unclassified: row.Unclassified, Paper: row.Paper,
+			Carried: row.Carried, Unclassified: row.Unclassified, MayOvercount: row.MayOvercount(), Paper: row.Paper,
 		}
 		if w.Lang == "en" {
 			m.Unit = row.UnitEn

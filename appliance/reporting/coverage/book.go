@@ -1,11 +1,8 @@
 package coverage
 
 import (
-	"slices"
-
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/register/timeline"
 )
 
 // IsBacklog reports whether an event is dated before its household was observed: before the book
@@ -22,15 +19,4 @@ func IsBacklog(v *register.View, o register.Opening, household population.ID, da
 	seq := h.Moves[0].FromSeq
 	opened := v.StatedDate(seq)
 	return opened.Year != 0 && date.Last().Days() < opened.First().Days() && v.OriginalEntry(seq).Kind() == population.KindHouseholdOpened
-}
-
-// MethodsAtOpening reports whether the contraceptive methods in use when the book opened were
-// entered. If not, a couple without a method may only lack the entry.
-func MethodsAtOpening(v *register.View) (entered bool, err error) {
-	o := v.Opening()
-	err = v.EachHealth(func(h *population.HealthState) bool {
-		entered = slices.ContainsFunc(h.Methods, func(m population.MethodUse) bool { return m.How == timeline.HowInUse || o.IsAfter(m.From) })
-		return !entered
-	})
-	return entered, err
 }

@@ -40,6 +40,20 @@ func CacheOf(v *register.View) *Cache {
 	return c
 }
 
+// QuickRecords is the number of new records that a page can afford to read.
+const QuickRecords = 300
+
+// Ready reports whether [Of] would return without a long wait.
+func Ready(v *register.View) bool {
+	var derived uint64
+	if cache := CacheOf(v.Whole()); cache != nil {
+		if f := cache.Latest(); f != nil {
+			derived = f.Seq
+		}
+	}
+	return v.NewestSeq() <= derived+QuickRecords
+}
+
 // Attach makes [Of] use s for v.
 func Attach(v *register.View, s Source) {
 	slot := new(register.Slot)

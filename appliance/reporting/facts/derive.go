@@ -81,6 +81,7 @@ func newDeriver(v *register.View, men []population.ID, stop interrupt) *deriver 
 		rows: Facts{Seq: v.NewestSeq(), Level: v.Level(), Opening: v.Opening()},
 	}
 	d.byDate, d.part = d.timelines.ByDate(), communepart.Read(v, 0)
+	d.settings = v.Settings(0)
 	return d
 }
 
@@ -141,6 +142,7 @@ type deriver struct {
 	timelines *timeline.Reader
 	byDate    *timeline.Reader
 	part      communepart.Names
+	settings  map[string]string
 	homes     map[population.ID]*home // a bounded cache
 
 	rows                       Facts
@@ -238,17 +240,18 @@ func (d *deriver) person(id population.ID) {
 
 // noteRecorded notes which kinds of health data a person's own entries hold. r may be nil.
 func (d *deriver) noteRecorded(id population.ID, r *record) {
-	var set Recorded
+	set := when(d.inConfirmedArea(r), recordedConfirmation)
+	var methodFrom population.Period
 	if h := d.v.Health(id); h != nil {
 		for _, m := range h.Methods {
-			set |= RecordedMethod | when(m.How == timeline.HowInUse || d.rows.Opening.IsAfter(m.From), RecordedMethodAtOpening)
+			set |= RecordedMethod
+			if m.How == timeline.HowInUse || d.rows.Opening.IsAfter(m.From) {
+				set |= RecordedMethodAtOpening
+				methodFrom = min(cmp.Or(methodFrom, m.FromPer), m.FromPer)
+			}
 		}
 		for _, g := range h.Pregnancies {
 			set |= RecordedPregnancy | when(d.rows.Opening.IsAfter(g.From), RecordedPregnancyAtOpening)
-		}
-		// Data from another station of the commune does not show that this one entered its own at the opening.
-		if r != nil && len(r.history) > 0 && r.history[0].Cause == population.CauseMoved {
-			set &^= RecordedMethodAtOpening | RecordedPregnancyAtOpening
 		}
 		set |= when(timeline.HasManMethod(d.v, id), recordedManMethod)
 	}
@@ -259,7 +262,7 @@ func (d *deriver) noteRecorded(id population.ID, r *record) {
 	}
 	set |= when(len(d.v.LiveEntries(population.Ref{Type: population.TypeChildren, ID: id})) > 0, RecordedChildren)
 	if set != 0 {
-		d.rows.recorded = append(d.rows.recorded, personRecorded{d.persons.number(id), set})
+		d.rows.recorded = append(d.rows.recorded, personRecorded{Person: d.persons.number(id), Recorded: set, MethodFrom: methodFrom})
 	}
 }
 

@@ -146,6 +146,7 @@ func (d *deriver) entry(r, subject *record, l population.LiveEntry, transitions 
 			e.Marks |= d.partnerMark(l, entry.A, subject.ID)
 		}
 		detail.Premarital = screening.Premarital(d.timelines, r.ID, entry.Date)
+		detail.BothExamined = d.bothExamined(subject, l)
 	case population.Divorce:
 		e.Marks |= d.partnerMark(l, entry.A, subject.ID)
 	case population.HealthChecked:

@@ -33,11 +33,15 @@ type Facts struct {
 	rowCounts []int32 // by person: the number of spells and events; nil in facts that were read from a file
 	places    *placesCache
 	memos     memoMap // see Memo
+
+	healthList func() *HealthList
 }
 
 type personRecorded struct {
 	Person uint32
 	Recorded
+	MethodFrom population.Period // with RecordedMethodAtOpening: the month in which the first such method counts
+	_          uint16
 }
 
 // Recorded is a set of kinds of data. If a register has never recorded one, its count is unknown and not zero.
@@ -51,6 +55,7 @@ const (
 	RecordedPregnancyAtOpening          // a pregnancy that was noticed before the opening
 	RecordedChildren                    // a reported number of children
 	recordedManMethod                   // see timeline.HasManMethod
+	recordedConfirmation                // see deriver.inConfirmedArea
 	recordedCheck                       // the first of the bits that RecordedCheck returns
 )
 
@@ -74,7 +79,7 @@ type Traits struct {
 	Ethnicity, Education, Residence population.Code
 	Relation                        population.Code // to the head of the household
 	Marital                         population.Code // reflects the spouse's death or divorce
-	Method                          population.Code // the person's own or her husband's; 0 if none, but see HealthRecorded
+	Method                          population.Code // the person's own or her husband's; 0 if none, but see HealthList
 
 	// A woman's living children. The numbers are lower bounds unless ChildrenKnown is set. Sons and
 	// Daughters add up to less than Children if the sex of some children is unknown.
@@ -257,7 +262,8 @@ type Detail struct {
 
 	MotherEthnicity, MotherEducation population.Code // of a birth: the mother's, at the end of the event's period
 
-	Kin, Counselled bool // of a marriage
+	Kin, Counselled bool // of a marriage, as its entry states
+	BothExamined    bool // the register has a premarital check of each spouse; see CoupleExamined
 
 	Prenatal, Newborn, Premarital bool // the birth or marriage was screened; see package screening
 

@@ -178,6 +178,7 @@ func Read(r io.Reader, size int64) (f *Facts, chain journal.Hash, err error) {
 		return nil, chain, ErrFile
 	}
 	f.sumRecorded()
+	f.deferHealthList()
 	return f, h.Chain, nil
 }
 

@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/register/communepart"
 	"tramxa/appliance/register/timeline"
+	"tramxa/appliance/reporting/coverage"
 )
 
 // A link says that a person's entries name a household or another person.
@@ -97,7 +98,7 @@ type touched struct {
 	persons, households map[population.ID]bool
 	checked             map[population.ID]bool // persons with a new yearly check, which tells nothing about their relatives
 	places              bool                   // they also refer to areas, hamlets or collaborators
-	everyone            bool                   // they change the commune's parts, or a month's closing, which limits the months of entries dated by year
+	everyone            bool                   // they change the commune's parts, an area's confirmation, or a month's closing, which limits the months of entries dated by year
 }
 
 func newTouched() touched {
@@ -118,7 +119,9 @@ func touchedSince(v *register.View, seq uint64) (touched, error) {
 				return closes
 			})
 		}
-		t.everyone = t.everyone || communepart.IsSetting(c.Entry)
+		t.everyone = t.everyone || communepart.IsSetting(c.Entry) || slices.ContainsFunc(c.Affected, func(seq uint64) bool {
+			return isMethodsSetting(v.OriginalEntry(seq))
+		})
 		for _, r := range c.Refs {
 			switch r.Type {
 			case population.TypePerson, population.TypeHealth, population.TypeChildren:
@@ -132,6 +135,12 @@ func touchedSince(v *register.View, seq uint64) (touched, error) {
 		return true
 	})
 	return t, err
+}
+
+func isMethodsSetting(e population.Entry) bool {
+	setting, _ := e.(population.SettingChanged)
+	_, ok := coverage.MethodsSettingArea(setting.Name)
+	return ok
 }
 
 // errTooManyChanges means that the facts must be derived from scratch.

@@ -61,6 +61,7 @@ func merge(old, fresh *Facts, stale []population.ID) *Facts {
 		f.countRows(f.rowCounts, 1)
 	}
 	f.sumRecorded()
+	f.deferHealthList()
 	f.inheritTallies(old, removed, fresh)
 	return f
 }

@@ -124,7 +124,7 @@ func (f *Facts) countRows(counts []int32, n int32) {
 // tables returns f without its rows.
 func (f *Facts) tables() *Facts {
 	return &Facts{
-		Seq: f.Seq, Level: f.Level, Opening: f.Opening, Recorded: f.Recorded,
+		Seq: f.Seq, Level: f.Level, Opening: f.Opening, Recorded: f.Recorded, healthList: f.healthList,
 		Persons: f.Persons, Households: f.Households, Areas: f.Areas, Details: f.Details,
 	}
 }

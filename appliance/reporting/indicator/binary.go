@@ -67,9 +67,18 @@ func (c *codec) list(list []int32) {
 }
 
 func (c *codec) month(m *Month) {
-	for _, list := range [...][]int32{m.Events[:], m.Mothers[:], m.WithTarget[:], m.Couples[:], m.Targets[:], m.Examined[:]} {
+	// Unlisted continues the list of Couples, where releases up to 0.7.0 skip it.
+	var couples [2 * Methods]int32
+	copy(couples[:], m.Couples[:])
+	copy(couples[Methods:], m.Unlisted[:])
+	for _, list := range [...][]int32{m.Events[:], m.Mothers[:], m.WithTarget[:], couples[:], m.Targets[:], m.Examined[:]} {
 		c.list(list)
 	}
+	if c.decoding {
+		copy(m.Couples[:], couples[:])
+		copy(m.Unlisted[:], couples[Methods:])
+	}
+
 	for i := range 3 {
 		for _, list := range [...][]int32{m.Persons[i][:], m.Died[i][:], m.Came[i][:], m.Left[i][:], m.AgeUnknown[i][:]} {
 			c.list(list)

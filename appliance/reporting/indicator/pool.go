@@ -174,7 +174,8 @@ func (p *PoolMonth) add(b *Book, member *Member, per population.Period) {
 	reported := b.Span.LastThrough(per)
 	p.addStock(residents, min(per, opened), reported, nil, m.Total())
 	if since := member.Records[contraception]; since != 0 && since <= per {
-		p.addStock(contraception, since, 0, m.Couples[:], parts[contraception].unknown)
+		listed := b.listedCouples(&m.Stock)
+		p.addStock(contraception, since, 0, listed[:], parts[contraception].unknown)
 	}
 	if since := member.Records[elderly]; since != 0 && since <= per && reported >= opened {
 		p.addStock(elderly, since, reported, m.Examined[:], parts[elderly].of)

@@ -51,7 +51,7 @@ const (
 	SecondDeliveries   // those of a second child
 	LaterTwins         // births beyond the first of a delivery
 	Weddings           // couples
-	CounselledWeddings // those marked as counseled and examined
+	CounselledWeddings // see facts.Detail.CoupleExamined
 	SecondPartners     // persons who married, and whose couple counts with the other partner
 	events
 )
@@ -92,6 +92,7 @@ func (f *Flows) BySex(e Event) (n [3]int) {
 type Stock struct {
 	Persons  [3][UnknownAge + 1]int32 // by population.Sex and age
 	Couples  [Methods]int32           // married women aged 15 to 49, by the method that they or their husbands use
+	Unlisted [Methods]int32           // the part of Couples whose area lacks its list of methods; see facts.HealthList
 	Targets  [len(Checks)]int32       // of the year
 	Examined [12]int32                // persons of 60 and over, by the number of months since their last periodic check
 }
@@ -147,6 +148,7 @@ func (f *Flows) addTimes(o *Flows, times int32) {
 func (s *Stock) addTimes(o *Stock, times int32) {
 	addTimes(s.Targets[:], o.Targets[:], times)
 	addTimes(s.Couples[:], o.Couples[:], times)
+	addTimes(s.Unlisted[:], o.Unlisted[:], times)
 	addTimes(s.Examined[:], o.Examined[:], times)
 	for sex := range s.Persons {
 		addTimes(s.Persons[sex][:], o.Persons[sex][:], times)

@@ -16,7 +16,7 @@ type Sum struct {
 	ClosedMonths int // number of months that some book has closed
 	Unclosed     int // books with a past month that Exposure lacks
 	Extent       Extent
-	// Couples is End.Couples without the books that have never recorded a method.
+	// Couples is End.Couples without the unlisted ones, and without the books that have never recorded a method.
 	Couples [Methods]int32
 
 	health              [healthTopics]fraction
@@ -230,17 +230,23 @@ func (e *Extent) add(span *coverage.Span, successor bool, from, to population.Pe
 // fractions returns b's share in each topic, given its events and final population in a number of months.
 func (b *Book) fractions(f *Flows, end *Stock, months int) [healthTopics]fraction {
 	n := func(e Event) int { return int(f.Events[e]) }
-	parts := [healthTopics]fraction{
-		contraception: {count: total(end.Couples[1:]), of: total(end.Couples[:])},
+	listed := b.listedCouples(end)
+	return [healthTopics]fraction{
+		contraception: {count: total(listed[1:]), of: total(listed[:]), unknown: total(end.Couples[:]) - total(listed[:])},
 		prenatal:      {count: n(PrenatalScreened), of: n(Births) - n(MotherAbsent), unknown: n(MotherAbsent)},
 		newborn:       {count: n(NewbornScreened), of: n(Births)},
 		premarital:    {count: n(PremaritalScreened), of: n(Married)},
 		elderly:       {count: total(end.Examined[:min(months, len(end.Examined))]), of: end.CountByAge(60, OldestAge)},
 	}
-	if !b.MethodsAtOpening {
-		parts[contraception].unknown = int(end.Couples[0])
+}
+
+// listedCouples returns the couples in s, one of b's months, of the areas whose list of methods b has.
+func (b *Book) listedCouples(s *Stock) (listed [Methods]int32) {
+	if b.MethodsAtOpening {
+		listed = s.Couples
+		addTimes(listed[:], s.Unlisted[:], -1)
 	}
-	return parts
+	return listed
 }
 
 func (f *fraction) add(count, of, unknown int) {
@@ -256,7 +262,8 @@ func (s *Sum) addHealth(b *Book, f *Flows, from, to population.Period, reporting
 			sum.unrecorded++
 			continue
 		case topic(t) == contraception:
-			add(s.Couples[:], end.Couples[:])
+			listed := b.listedCouples(end)
+			add(s.Couples[:], listed[:])
 		case topic(t) == elderly && !closed:
 			s.openElderly.add(part.count, part.of, 0)
 		}

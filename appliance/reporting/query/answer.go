@@ -49,8 +49,6 @@ func (t *Table) answer(surplus i18n.Text) i18n.Text {
 		return i18n.Sprintf("Chưa xác định được: %s chưa rõ %s%s.", "Not known: %s undecided for lack of data; unknown: %s%s.", undecided, unknown, surplus)
 	case t.AtLeast:
 		answer = i18n.Sprintf("Có ít nhất %s", "Answer: at least %s", q.Amount(int(t.Total)))
-	case t.MostlyUndecided():
-		answer = i18n.Sprintf("%s theo sổ, có thể gồm cả người chưa được hỏi", "%s on record, possibly including some who were never asked", answer)
 	case t.Total == NoData:
 		answer = text("Chưa có số liệu", "No data")
 	}

@@ -154,7 +154,7 @@ func (s *scanner) readSpells(c column, rows []uint32) []uint16 {
 	case values == nil:
 		households := householdColumn(s.facts)
 		for j, i := range rows {
-			s.household = households[i]
+			s.person, s.household = spells[i].Person, households[i]
 			raw[j] = uint16(c.read(s, &spells[i].Traits))
 		}
 	case c.code == "age":

@@ -40,7 +40,7 @@ func (s *scanner) rawColumn(c column) []uint16 {
 			return uint16(population.MonthPeriod(int(s.Born.Year), int(max(s.Born.Month, 1))))
 		})
 	case "method", "pregnant", "newborn-screening", "premarital-check":
-		if s.unrecorded != 0 {
+		if s.unrecorded != 0 || s.health != nil {
 			return nil
 		}
 		fallthrough

@@ -6,7 +6,6 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/coverage"
-	"tramxa/appliance/reporting/facts"
 )
 
 // describe sets the texts and the coverage of t.
@@ -34,7 +33,7 @@ func (p *plan) describe(t *Table) error {
 	default:
 		t.Place = i18n.Sprintf("%d xã, phường được chọn", "Communes selected: %d", len(communes))
 	}
-	t.AtLeast = t.MostlyUndecided() && (t.Total <= 0 || !p.mayOvercount())
+	t.AtLeast = t.Undecided > int(max(t.Total, 0))
 	surplus, err := p.surplus()
 	t.Sentence = p.q.sentence(p.today, p.placeNames)
 	t.Answer = t.answer(surplus)
@@ -52,10 +51,6 @@ func (p *plan) describe(t *Table) error {
 	return err
 }
 
-// MostlyUndecided reports whether the undecided rows outnumber the counted. The counts then need a warning,
-// even if they are not lower bounds.
-func (t *Table) MostlyUndecided() bool { return t.Undecided > int(max(t.Total, 0)) }
-
 // unopened reports whether a coverage state means that a station's own book had not opened yet.
 func (p *plan) unopened(s coverage.State) bool { return !p.region.AtHub && s == coverage.NotJoined }
 
@@ -63,9 +58,6 @@ func (t *Table) hasNoData() bool {
 	return t.Total == NoData || slices.ContainsFunc(t.Columns, func(c Heading) bool { return c.Total == NoData }) ||
 		slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Total == NoData || slices.Contains(r.Counts, NoData) })
 }
-
-// maxPregnancyDays is the time after a book's opening in which earlier pregnancies may be missing from it.
-const maxPregnancyDays = 310
 
 // notes returns what a reader must know about the way the table was counted.
 func (p *plan) notes() (notes []i18n.Text) {
@@ -96,7 +88,7 @@ func (p *plan) notes() (notes []i18n.Text) {
 		add("Triệt sản nam tính cho cả chồng và vợ. Muốn đếm số cặp, hãy chọn giới tính nữ.", "A vasectomy counts for both husband and wife. To count couples, select women.")
 	}
 
-	var silent, unrecorded, lateStart int
+	var silent, unrecorded, unlisted int
 	health := p.healthData()
 	for _, b := range p.selectedBooks() {
 		if b.first > b.last {
@@ -105,14 +97,12 @@ func (p *plan) notes() (notes []i18n.Text) {
 		if p.q.Subject != Events && b.Span.State(p.to, p.to) == coverage.Partial {
 			silent++
 		}
-		openedRecently := p.to.Last().Days()-b.Span.Opened.Days() < maxPregnancyDays
-		switch lacks, has := b.unrecorded(health), b.Facts.Recorded; {
+		switch lacks := b.unrecorded(health); {
 		case lacks != 0 && (p.q.Subject != Events || lacks == health):
 			unrecorded++
 		case p.q.Subject != Persons:
-		case health.Has(facts.RecordedMethod) && !has.Has(facts.RecordedMethodAtOpening),
-			health.Has(facts.RecordedPregnancy) && !has.Has(facts.RecordedPregnancyAtOpening) && openedRecently:
-			lateStart++
+		case b.healthList(health) != nil && len(b.Facts.UnlistedAreas(b.last)) > 0:
+			unlisted++
 		}
 	}
 	books := func(n int) i18n.Text {
@@ -128,34 +118,9 @@ func (p *plan) notes() (notes []i18n.Text) {
 		add("%s chưa từng ghi loại thông tin sức khỏe được hỏi: số liệu đó là chưa rõ, không phải bằng 0.",
 			"%s had never recorded the requested health data: it is unknown, not zero.", books(unrecorded))
 	}
-	if lateStart > 0 {
-		add("%s chưa ghi biện pháp đang dùng hoặc thai có từ trước ngày mở sổ: số người đang dùng, đang mang thai có thể còn thiếu.",
-			"%s recorded no methods or pregnancies from before the opening: too few users or pregnant women may be counted.", books(lateStart))
+	if unlisted > 0 {
+		add("%s có địa bàn chưa nhập danh sách KHHGĐ: phụ nữ ở đó chưa có ghi chép nào là chưa rõ, không phải “không”.",
+			"%s had areas without a family planning list: their women who have no entry are unknown, not “no”.", books(unlisted))
 	}
 	return notes
-}
-
-// mayOvercount reports whether a count of women without a method or pregnancy includes some whom nobody has asked.
-// That happens in a book that records new cases, but not those from before it opened.
-func (p *plan) mayOvercount() bool {
-	counts := func(field, value string) bool {
-		filter := p.q.Filter(field)
-		return p.q.Subject == Persons && p.uses(field) && (len(filter) == 0 || slices.Contains(filter, value))
-	}
-	for _, b := range p.selectedBooks() {
-		if b.first > b.last {
-			continue
-		}
-		onlyNew := func(kind, atOpening facts.Recorded) bool {
-			return b.unrecorded(kind) == 0 && !b.Facts.Recorded.Has(atOpening)
-		}
-		openedRecently := p.to.Last().Days()-b.Span.Opened.Days() < maxPregnancyDays
-		if counts("method", "none") && onlyNew(facts.RecordedMethod, facts.RecordedMethodAtOpening) {
-			return true
-		}
-		if counts("pregnant", "no") && openedRecently && onlyNew(facts.RecordedPregnancy, facts.RecordedPregnancyAtOpening) {
-			return true
-		}
-	}
-	return false
 }

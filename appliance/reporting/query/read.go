@@ -146,7 +146,7 @@ var readers = map[string]reader{
 			return rawCode(t.Method)
 		case t.Sex == population.Male: // a couple's method is recorded for the wife
 			return rawNotApplicable
-		case s.unrecorded.Has(facts.RecordedMethod):
+		case s.unrecorded.Has(facts.RecordedMethod), s.unlisted(t, facts.RecordedMethod):
 			return rawUnknown
 		}
 		return rawBase
@@ -154,6 +154,9 @@ var readers = map[string]reader{
 	"pregnant": func(s *scanner, t *facts.Traits) int {
 		if t.Sex == population.Male {
 			return rawNotApplicable
+		}
+		if s.unlisted(t, facts.RecordedPregnancy) {
+			return rawUnknown
 		}
 		return s.recorded(t.Flags.Has(facts.Pregnant), facts.RecordedPregnancy)
 	},
@@ -223,6 +226,15 @@ func (s *scanner) recorded(yes bool, kind facts.Recorded) int {
 	return rawBool(yes)
 }
 
+// unlisted reports whether the current person may have a method or pregnancy that her area's missing list would show.
+func (s *scanner) unlisted(t *facts.Traits, kind facts.Recorded) bool {
+	if !s.health.Unknown(s.person, t, s.month, facts.Open).Has(kind) {
+		return false
+	}
+	age := facts.Age(t.Born, s.month)
+	return t.Born.Year == 0 || 15 <= age && age <= 49
+}
+
 func (s *scanner) checked(checks uint8, what population.Code) int {
 	return s.recorded(checks&(1<<(what-1)) != 0, facts.RecordedCheck(what))
 }
@@ -258,7 +270,7 @@ var eventReaders = map[string]reader{
 	"mother-ethnicity": func(s *scanner, _ *facts.Traits) int { return rawCode(s.detail().MotherEthnicity) },
 	"mother-schooling": func(s *scanner, _ *facts.Traits) int { return rawCode(s.detail().MotherEducation) },
 	"kin-marriage":     func(s *scanner, _ *facts.Traits) int { return rawBool(s.detail().Kin) },
-	"counselled":       func(s *scanner, _ *facts.Traits) int { return rawBool(s.detail().Counselled) },
+	"counselled":       func(s *scanner, _ *facts.Traits) int { return rawBool(s.detail().CoupleExamined()) },
 	"service-place":    func(s *scanner, _ *facts.Traits) int { return rawCode(s.detail().Place) },
 	"screening-result": func(s *scanner, _ *facts.Traits) int { return rawCode(s.detail().Result) },
 	"follow-up":        func(s *scanner, _ *facts.Traits) int { return rawBool(s.detail().After.FollowUp) },

@@ -68,6 +68,14 @@ func (p *plan) healthData() (kinds facts.Recorded) {
 	return kinds
 }
 
+// healthList returns the book's list of methods and pregnancies, or nil if the given kinds do not depend on it.
+func (b *bookPlan) healthList(kinds facts.Recorded) *facts.HealthList {
+	if !kinds.Has(facts.RecordedMethod | facts.RecordedPregnancy) {
+		return nil
+	}
+	return b.Facts.HealthList()
+}
+
 // unrecorded returns those of the given kinds that the book had not recorded for anybody by the end of b.last.
 func (b *bookPlan) unrecorded(kinds facts.Recorded) facts.Recorded {
 	if kinds == 0 {

@@ -24,7 +24,8 @@ type scanner struct {
 	book       *bookPlan
 	facts      *facts.Facts
 	unrecorded facts.Recorded // what the book had not recorded by the end of the period
-	homes      []home         // by household; set only if a field needs it
+	health     *facts.HealthList
+	homes      []home // by household; set only if a field needs it
 
 	// The current row.
 	month             population.Period
@@ -110,6 +111,7 @@ func (s *scanner) addUndecided(filters uint64) {
 
 func (s *scanner) scanPersons(visitors bool, health facts.Recorded) {
 	s.unrecorded = s.book.unrecorded(health)
+	s.health = s.book.healthList(health)
 	if s.uses("household-size") {
 		s.sumHomes()
 	}

@@ -48,7 +48,7 @@ type Table struct {
 	// Undecided counts the rows that fail no filter but lack the data to pass one. They are in no cell.
 	Undecided   int       `json:"undecided"`
 	UndecidedBy []Missing `json:"undecided_by,omitempty"` // a row may count under several fields
-	// AtLeast is set if the undecided rows outnumber the counted, and the counts are lower bounds.
+	// AtLeast is set if the undecided rows outnumber the counted. The counts are then only lower bounds.
 	AtLeast bool `json:"at_least,omitempty"`
 
 	Place    i18n.Text       `json:"place"` // the commune, or the part of the province that has data

@@ -77,7 +77,7 @@ func takeCensus(f *facts.Facts, p *plan, s span) *census {
 
 // Update implements facts.Tally.
 func (kept censuses) Update(change facts.Change) facts.Tally {
-	if change.Before.Recorded != change.After.Recorded { // that can change how everybody counts; see sieve.unrecorded
+	if !change.Before.HealthList().SameAreas(change.After.HealthList()) { // that changes how other persons count too
 		return nil
 	}
 	var next censuses

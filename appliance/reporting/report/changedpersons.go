@@ -138,5 +138,5 @@ func Recount(v *register.View, signed *Report) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	return computeAfter(v, Months{signed.From, signed.To}, layout, nil, signed.asStated)
+	return computeAfter(v, Months{signed.From, signed.To}, layout, nil, signed.countedUnder())
 }

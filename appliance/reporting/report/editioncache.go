@@ -28,19 +28,10 @@ type EditionCache struct {
 	editions Editions
 }
 
-// quickRecords is the number of new records that a page can afford to read.
-const quickRecords = 300
-
 // Peek is like Get, but leaves Due unknown if it would have to wait for the facts.
 func (c *EditionCache) Peek(v *register.View) (Editions, error) {
 	v = v.Whole()
-	var derived uint64
-	if cache := facts.CacheOf(v); cache != nil {
-		if f := cache.Latest(); f != nil {
-			derived = f.Seq
-		}
-	}
-	if v.NewestSeq() <= derived+quickRecords {
+	if facts.Ready(v) {
 		return c.Get(v)
 	}
 	latest := LatestEditions(v)
@@ -54,7 +45,7 @@ func (c *EditionCache) Get(v *register.View) (Editions, error) {
 	defer c.mu.Unlock()
 	e := c.editions
 	seq := v.NewestSeq()
-	followed := uint64(quickRecords * (1 + len(e.Latest)/4)) // the alternative is to recount every signed report
+	followed := uint64(facts.QuickRecords * (1 + len(e.Latest)/4)) // the alternative is to recount every signed report
 	sameRegister := c.slot == v.Slot() && c.level == v.Level()
 	canFollow := c.seq <= seq && seq <= c.seq+followed
 	if !sameRegister || !canFollow || officeChanged(v, c.seq) {

@@ -62,14 +62,14 @@ func DueEditionsAt(v *register.View, level int) ([]DueEdition, error) {
 		if d.Signed, err = fromSigned(v, latest[m], layout, ""); err != nil { // v keeps a read error
 			continue
 		}
-		if d.Now, err = computeAfter(v, m, layout, due, d.Signed.asStated); err != nil {
+		if d.Now, err = computeAfter(v, m, layout, due, d.Signed.countedUnder()); err != nil {
 			return nil, err
 		}
 		if len(d.Changes()) == 0 {
 			continue
 		}
-		if d.Signed.asStated && level >= CountingLevel {
-			if d.Now, err = computeAfter(v, m, layout, due, false); err != nil {
+		if version := versionAt(level); version > d.Signed.countedUnder() {
+			if d.Now, err = computeAfter(v, m, layout, due, version); err != nil {
 				return nil, err
 			}
 		}
@@ -81,15 +81,15 @@ func DueEditionsAt(v *register.View, level int) ([]DueEdition, error) {
 // ComputeAfter returns the whole commune's report for m as a station at the given data level signs it
 // after the editions in due.
 func ComputeAfter(v *register.View, m Months, layout Layout, due []DueEdition, level int) (*Report, error) {
-	return computeAfter(v, m, layout, due, level < CountingLevel)
+	return computeAfter(v, m, layout, due, versionAt(level))
 }
 
-func computeAfter(v *register.View, m Months, layout Layout, due []DueEdition, asStated bool) (*Report, error) {
+func computeAfter(v *register.View, m Months, layout Layout, due []DueEdition, version int) (*Report, error) {
 	o, t := Options{From: m.From, To: m.To}, newTally(layout)
 	if err := o.check(); err != nil {
 		return nil, err
 	}
-	t.asStated = asStated
+	t.version = version
 	t.afterReissue = slices.ContainsFunc(due, func(d DueEdition) bool { return d.Months == m.Step(-1) })
 	if err := t.countAll(v, &o, Subset{}); err != nil {
 		return nil, err
@@ -136,11 +136,11 @@ func SameForm(a, b *Report) bool {
 // OmitsCorrected reports whether r, the whole commune's report, was counted below [CountingLevel], and its rows
 // therefore lack persons whose sex or birth date was corrected later.
 func OmitsCorrected(v *register.View, r *Report) bool {
-	if r == nil || !r.asStated {
+	if r == nil || r.countedUnder() != statedVersion {
 		return false
 	}
 	current := *r
-	current.asStated = false
+	current.setVersion(markedVersion)
 	was, err1 := Recount(v.Whole(), r)
 	is, err2 := Recount(v.Whole(), &current)
 	return err1 == nil && err2 == nil && !SameForm(was, is)

@@ -71,7 +71,12 @@ func (t *tally) countMarriage(e *facts.Event) {
 	yes, why := underMarriageAge(e.Sex, e.Born, e.Date)
 	t.classifyEvent(termMarriedUnderAge, e, yes, why)
 	t.classifyEvent(termMarriedKin, e, d.Kin, 0)
-	t.classifyEvent(termCouplesCounselled, e, d.Counselled && e.Marks.Has(facts.FirstPartner), 0)
+
+	examined := d.CoupleExamined()
+	if t.version <= markedVersion {
+		examined = d.Counselled
+	}
+	t.classifyEvent(termCouplesCounselled, e, examined && e.Marks.Has(facts.FirstPartner), 0)
 }
 
 // countEntries counts the events of the months in the formulas of s.

@@ -163,7 +163,7 @@ func (t *hamletTally) clone() *hamletTally {
 
 // Update implements facts.Tally.
 func (t *hamletTally) Update(c facts.Change) facts.Tally {
-	if seriesMonths(c.After, t.months.To) != t.months {
+	if seriesMonths(c.After, t.months.To) != t.months || !c.Before.HealthList().SameAreas(c.After.HealthList()) {
 		return nil
 	}
 	next, own := t.clone(), make(map[string]bool)

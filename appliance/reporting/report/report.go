@@ -146,7 +146,7 @@ type Report struct {
 	Signed        *Signature        `json:"signed,omitempty"` // nil unless read from a signed report
 	Cover         *Cover            `json:"cover,omitempty"`  // nil unless the caller sets it; see CoverOf
 
-	asStated bool // counted under statedVersion
+	version int // of the counting rules, if they are older than countingVersion; otherwise 0
 }
 
 // OpensBook reports whether the book opened in r's period. The population at the start is then unknown,
@@ -218,7 +218,7 @@ func (t *tally) report(v *register.View, o Options, layout Layout, p Subset) *Re
 		r.Hamlets = nil
 	}
 	r.PartOfCommune = communepart.Read(v, 0).On(o.To.Last())
-	r.asStated = t.asStated
+	r.setVersion(t.version)
 	r.finishRows(v, t.f.Opening, layout, p)
 	return r
 }

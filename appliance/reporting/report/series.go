@@ -38,13 +38,14 @@ func Series(v *register.View, last population.Period, d Partition) (map[string]i
 // A seriesCounter computes monthly totals from the facts of a register.
 type seriesCounter struct {
 	f           *facts.Facts
+	health      *facts.HealthList
 	first, last population.Period
 	parts       map[string]indicator.Series
 	months      *byPlace[[]indicator.Month] // those of the part that counts a place
 }
 
 func newSeriesCounter(f *facts.Facts, m Months) *seriesCounter {
-	return &seriesCounter{f: f, first: m.From, last: m.To, parts: make(map[string]indicator.Series)}
+	return &seriesCounter{f: f, health: f.HealthList(), first: m.From, last: m.To, parts: make(map[string]indicator.Series)}
 }
 
 // seriesMonths returns the months of the series that end with last.
@@ -102,6 +103,7 @@ func nextBirthday(born population.Date, per population.Period) population.Period
 func (c *seriesCounter) countSpell(r *facts.Spell) {
 	months := c.months.at(r.Household, r.Area)
 	married, method := r.Sex == population.Female && r.Marital == population.Married, min(r.Method, indicator.Methods-1)
+	unlisted := married && c.health.Unlisted(r.Person)
 	for from, end := max(r.From, c.first), min(r.To, c.last+1); from < end; {
 		age, next := seriesAge(r.Born, from), min(nextBirthday(r.Born, from), end)
 		couple := married && 15 <= age && age <= 49
@@ -110,6 +112,9 @@ func (c *seriesCounter) countSpell(r *facts.Spell) {
 			m.Persons[r.Sex][age] += n
 			if couple {
 				m.Couples[method] += n
+			}
+			if couple && unlisted {
+				m.Unlisted[method] += n
 			}
 		}
 		add(from, 1)

@@ -120,7 +120,7 @@ func addFlow(m *indicator.Month, e *facts.Event, d *facts.Detail) {
 		count(indicator.PremaritalScreened, d.Premarital)
 		first := e.Marks.Has(facts.FirstPartner)
 		count(indicator.Weddings, first)
-		count(indicator.CounselledWeddings, first && d.Counselled)
+		count(indicator.CounselledWeddings, first && d.CoupleExamined())
 		count(indicator.SecondPartners, !first)
 	case facts.Birth:
 		m.Events[indicator.Births]++

@@ -120,16 +120,15 @@ func (s *sieve) add(bit uint64, c cond) {
 }
 
 // unrecorded holds the formulas that ask for a part of section II of the A0 book (contraception and
-// pregnancies) that was not entered when the register opened. Without it, "none" cannot be distinguished
-// from "not recorded".
+// pregnancies) that was not entered for a person. Without it, "none" cannot be distinguished from "not recorded".
 type unrecorded struct{ methods, pregnancies uint64 }
 
-func (s *sieve) unrecorded(f *facts.Facts, end population.Period) (u unrecorded) {
-	if f.Recorded.Has(facts.RecordedMethodAtOpening) {
-		return u
+// unrecorded returns the formulas that ask for a result of [facts.HealthList.Unknown].
+func (s *sieve) unrecorded(unknown facts.Recorded) (u unrecorded) {
+	if unknown.Has(facts.RecordedMethod) {
+		u.methods = s.asks.method
 	}
-	u.methods = s.asks.method
-	if !f.Recorded.Has(facts.RecordedPregnancyAtOpening) && end.Last().Days()-f.Opening.Date.Days() <= facts.ScreeningDays {
+	if unknown.Has(facts.RecordedPregnancy) {
 		u.pregnancies = s.asks.pregnant
 	}
 	return u
@@ -184,7 +183,7 @@ func (s *sieve) test(open uint64, p *facts.Traits, sex population.Sex, age int, 
 	// A woman of childbearing age without health entries may or may not meet the unrecorded conditions.
 	var health uint64
 	mayBeFertile := 15 <= age && age <= 49 || age == noAge
-	if !p.Flags.Has(facts.HealthRecorded) && p.Method == 0 && mayBeFertile {
+	if mayBeFertile {
 		health = open & (u.methods | u.pregnancies)
 		gaps.health |= health
 	}

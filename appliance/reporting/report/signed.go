@@ -28,14 +28,35 @@ import (
 // countingVersion is the version of the counting rules. Version 1 counted visitors, and counted
 // entries in their stored month regardless of their date. Version 2 counted a person in a row by sex or age
 // only if she also met it before later corrections, so the rows could have fewer women than the balance.
+// Version 3 counted a couple as examined only if the report of the wedding was marked so.
 const (
-	countingVersion = 3
+	countingVersion = 4
+	markedVersion   = 3
 	statedVersion   = 2
 )
 
-// CountingLevel is the data level from which reports are signed under version 3. Below it, a hub or the
+// CountingLevel is the data level from which reports are signed under the current version. Below it, a hub or the
 // release before an update may recount them, and would find a difference.
 const CountingLevel = 8
+
+// versionAt returns the counting version under which a station at the given data level signs.
+func versionAt(level int) int {
+	if level < CountingLevel {
+		return statedVersion
+	}
+	return countingVersion
+}
+
+// countedUnder returns the version of the rules under which r is recounted.
+func (r *Report) countedUnder() int { return cmp.Or(r.version, countingVersion) }
+
+// setVersion notes that r was counted under a version. It takes the nearest one that this release can count.
+func (r *Report) setVersion(version int) {
+	r.version = 0
+	if version < countingVersion {
+		r.version = max(version, statedVersion)
+	}
+}
 
 // The flags of a signed row.
 const (
@@ -105,11 +126,7 @@ func Sign(r *Report) population.ReportSigned {
 	if d := r.Opened; !d.IsZero() {
 		add(openedRow, int64(d.Year), int64(d.Month), int64(d.Day))
 	}
-	if r.asStated {
-		add(countingRow, statedVersion)
-	} else {
-		add(countingRow, countingVersion)
-	}
+	add(countingRow, int64(r.countedUnder()))
 	return e
 }
 
@@ -189,8 +206,10 @@ func fromSigned(v *register.View, k *population.StoredReport, layout Layout, uni
 	for _, row := range k.Rows {
 		values[row.Code] = row.Values
 	}
-	version := values[countingRow]
-	r.asStated = len(version) == 0 || version[0] <= statedVersion
+	r.setVersion(statedVersion)
+	if version := values[countingRow]; len(version) > 0 {
+		r.setVersion(int(version[0]))
+	}
 	r.fill(layout, values, func(row Row) []int64 { return values[row.Code] })
 	if err := r.Check(); err != nil {
 		return nil, fmt.Errorf("%w: entry %d: %w", ErrSigned, k.Seq, err)

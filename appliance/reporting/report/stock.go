@@ -183,7 +183,7 @@ func representsBetter(r, old *facts.Spell) bool {
 
 // countStock counts the final population in the formulas of s.
 func (t *tally) countStock(s *sieve) {
-	to, unrecorded := t.span.to, s.unrecorded(t.f, t.span.to)
+	to, health := t.span.to, t.f.HealthList()
 	var counted, unsure [sieveSize]int
 	var gaps gapMasks
 	for run := range t.f.Residents.At(to) {
@@ -195,10 +195,11 @@ func (t *tally) countStock(s *sieve) {
 				continue
 			}
 			sex := r.Sex
-			if t.asStated { // the row also needs what the register stated then
+			if t.version == statedVersion { // the row also needs what the register stated then
 				sex, age = r.StatedSex, ageIndex(r.StatedBorn, to)
 			}
 			traits := r.With(r.Reported)
+			unrecorded := s.unrecorded(health.Unknown(r.Person, &traits, to, to))
 			yes, maybe := s.test(open, &traits, sex, age, to, unrecorded, &gaps)
 			for m := yes; m != 0; m &= m - 1 {
 				counted[bits.TrailingZeros64(m)%sieveSize]++

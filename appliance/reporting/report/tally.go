@@ -32,7 +32,7 @@ type tally struct {
 	shared *workspace
 
 	afterReissue bool // the previous report is about to be reissued, so its signed population does not apply
-	asStated     bool // count under statedVersion
+	version      int  // of the counting rules
 	keepsCensus  bool // the report is likely to be asked for again; see census
 }
 
@@ -83,7 +83,7 @@ func newTally(l Layout) *tally { return newTallyOf(planOf(l)) }
 func newTallyOf(p *plan) *tally {
 	n := int(termsDefined) + len(p.rowIDs)
 	return &tally{
-		plan: p, terms: make([]cells, n), values: make([]int, n), unclassified: make([]unclassifiedCount, n),
+		plan: p, version: countingVersion, terms: make([]cells, n), values: make([]int, n), unclassified: make([]unclassifiedCount, n),
 		figureStatus: make(map[term]*figureStatus), areas: make(map[population.ID]*areaCount),
 	}
 }

@@ -17,7 +17,7 @@ func (t *walker) findLater(v *register.View, s span) error {
 		return nil
 	}
 	var err error
-	if t.health, err = readWalkGaps(v, s.to); err != nil {
+	if t.health, err = readWalkGaps(v); err != nil {
 		return err
 	}
 	t.later = make(map[population.ID]bool)
@@ -109,36 +109,27 @@ func (t *walker) meets(v *register.View, f formula, l population.LiveEntry, p *p
 	return !was, 0
 }
 
-// walkGaps records which parts of section II of the A0 book (contraception and pregnancies)
-// were not entered when the register opened. Without them, "none" cannot be distinguished from
-// "not recorded".
-type walkGaps struct{ noMethods, noPregnancies bool }
+// walkGaps says for whom section II of the A0 book (contraception and pregnancies) was not entered. It shares
+// that rule with the product; healthlist_test.go tests it.
+type walkGaps struct{ f *facts.Facts }
 
-func readWalkGaps(v *register.View, end population.Period) (walkGaps, error) {
-	o := v.Opening()
-	s := walkGaps{true, end.Last().Days()-o.Date.Days() <= facts.ScreeningDays}
-	err := v.EachHealth(func(h *population.HealthState) bool {
-		if slices.ContainsFunc(h.Methods, func(m population.MethodUse) bool { return m.How == timeline.HowInUse || o.IsAfter(m.From) }) {
-			s = walkGaps{}
-		}
-		if slices.ContainsFunc(h.Pregnancies, func(g population.Pregnancy) bool { return o.IsAfter(g.From) }) {
-			s.noPregnancies = false
-		}
-		return s.noMethods
-	})
-	return s, err
+func readWalkGaps(v *register.View) (walkGaps, error) {
+	f, err := facts.Of(v)
+	return walkGaps{f}, err
 }
 
 // affects reports whether health data that was never entered makes it unknown whether a woman meets
 // conds: she has no health entries, and no other condition excludes her.
 func (s walkGaps) affects(v *register.View, who *subject, conds []cond) bool {
+	var traits facts.Traits
+	if slices.ContainsFunc(timeline.MergedIDs(v, who.p.ID), func(id population.ID) bool { return v.Health(id) != nil }) {
+		traits.Flags = facts.HealthRecorded
+	}
+	unknown := s.f.HealthList().Unknown(s.f.PersonIndex(who.p.ID), &traits, who.per, who.per)
 	lacks := func(c cond) bool {
-		return s.noMethods && (c.word == "using" || c.word == "using_none") || s.noPregnancies && c.word == "pregnant"
+		return unknown.Has(facts.RecordedMethod) && (c.word == "using" || c.word == "using_none") || unknown.Has(facts.RecordedPregnancy) && c.word == "pregnant"
 	}
-	recorded := func(p *population.Person, _ population.Period) bool {
-		return slices.ContainsFunc(timeline.MergedIDs(v, p.ID), func(id population.ID) bool { return v.Health(id) != nil })
-	}
-	if !slices.ContainsFunc(conds, lacks) || cached(who, &who.recorded, recorded) {
+	if !slices.ContainsFunc(conds, lacks) {
 		return false
 	}
 	fertile := cond{word: "age", numbers: []intRange{{15, 49}}}
@@ -159,7 +150,6 @@ type subject struct {
 	marital  *population.Code
 	status   *timeline.Status
 	children *timeline.ChildCount
-	recorded *bool // the person has a recorded method or pregnancy
 }
 
 func cached[T any](s *subject, slot **T, read func(*population.Person, population.Period) T) T {

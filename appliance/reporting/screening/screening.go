@@ -39,6 +39,12 @@ func Premarital(r *timeline.Reader, person population.ID, wedding population.Dat
 	return len(before(checks(r, person, premarital), wedding, 12)) > 0
 }
 
+// BeforeWedding is like [Premarital], but leaves out a check that certainly followed the wedding within its month.
+func BeforeWedding(r *timeline.Reader, person population.ID, wedding population.Date) bool {
+	inTime := func(e population.HealthChecked) bool { return wedding.Before(e.Date) != population.Yes }
+	return slices.ContainsFunc(before(checks(r, person, premarital), wedding, 12), inTime)
+}
+
 func checks(r *timeline.Reader, id population.ID, what population.Code) (list []population.HealthChecked) {
 	for _, l := range r.HealthEntries(id) {
 		if e, ok := l.Entry.(population.HealthChecked); ok && e.What == what {

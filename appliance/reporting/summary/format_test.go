@@ -38,7 +38,7 @@ func example() *Summary {
 	span.Today = day
 	pooled := *m
 	clear(pooled.Examined[:]) // the golden file's pool has no term for the elderly
-	members, pools := indicator.Pool([]indicator.Book{{Series: indicator.Series{First: month, Months: []indicator.Month{pooled}}, Span: span}}, month, month)
+	members, pools := indicator.Pool([]indicator.Book{{Series: indicator.Series{First: month, Months: []indicator.Month{pooled}}, Span: span, MethodsAtOpening: true}}, month, month)
 	members[0].Span, pools[0].Examined = book.Span, m.Examined
 	unit, piece := Unit{"23764", "xa", "Ia Grai"}, Piece{"23764", "ab12"}
 	return &Summary{

@@ -85,8 +85,8 @@ func TestArrivalFromAnotherStationOfTheCommune(t *testing.T) {
 							t.Errorf("got the event %+v, want only her move, with her pregnancy or method", e)
 						}
 					}
-					if opening := all.Recorded.Has(facts.RecordedMethodAtOpening | facts.RecordedPregnancyAtOpening); moves != 1 || opening {
-						t.Errorf("got %d moves and health data at the opening: %t, want 1 and false", moves, opening)
+					if moves != 1 {
+						t.Errorf("got %d moves, want 1", moves)
 					}
 				})
 			})

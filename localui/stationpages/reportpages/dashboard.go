@@ -84,13 +84,15 @@ func (k *regionCache) of(book *register.View, name string, today population.Date
 		return k.region, nil
 	}
 	whole, hamlets, err := report.HamletSeries(book, population.PeriodOf(today))
-	span, err2 := coverage.SpanOf(book, today)
-	f, err3 := facts.Of(book)
-	if err := cmp.Or(err, err2, err3); err != nil {
+	if err != nil {
+		return nil, err
+	}
+	span, err := coverage.SpanOf(book, today)
+	if err != nil {
 		return nil, err
 	}
 	firsts := make(map[*indicator.Month]population.Period)
-	methods := f.Recorded.Has(facts.RecordedMethodAtOpening)
+	const methods = true // the series say which couples are unlisted
 	region := &indicator.Region{Place: indicator.NewPlace("", name, today, indicator.Book{Series: whole, Span: span, MethodsAtOpening: methods})}
 	for _, h := range book.Territory().AllHamlets() {
 		code := book.Territory().HamletKey(h)
