@@ -44,6 +44,7 @@ var topics = map[string]topic{
 	"/thu-lao":        {"vien-chuc/hang-thang", "Lập bảng thù lao cộng tác viên"},
 	"/thang/khoa":     {"vien-chuc/hang-thang", "Chốt và ký báo cáo tháng"},
 	"/thang/cong-van": {"vien-chuc/hang-thang", "In báo cáo và công văn"},
+	"/khhgd":          {"vien-chuc/hang-thang", "Địa bàn chưa có danh sách KHHGĐ"},
 	"/nguoi-ky":       {"vien-chuc/hang-thang", "In báo cáo và công văn"},
 	"/trang-thai":     {"vien-chuc/hang-thang", "Gửi tỉnh"},
 	"/so-lieu":        {"vien-chuc/cuoi-nam", "Ghi số liệu của xã"},

@@ -61,7 +61,7 @@ func TestMenu(t *testing.T) {
 	const (
 		collaborator = "/dia-ban /hoi /trang-thai /tai-khoan"
 		auditor      = collaborator + " /bien-dong /vua-ghi /thon /cong-tac-vien /nguoi-trung /chat-luong /thang /theo-thon /thong-ke"
-		officer      = auditor + ` /ghi /phieu-thu-tin /dien-thoai /in-so /nhap /quan-he /tam-tru /thai-qua-han /so-danh-sach /ra-soat /mo-so /nguoi-ky
+		officer      = auditor + ` /ghi /phieu-thu-tin /dien-thoai /in-so /nhap /quan-he /tam-tru /thai-qua-han /so-danh-sach /ra-soat /khhgd /mo-so /nguoi-ky
 			/hoan-tat /nhan-ho /danh-muc-xa /thu-lao /so-lieu /chi-tieu /nhap/co-quan /nhap/bo-sung`
 	)
 	w, ids := newFullStation(t)

@@ -192,6 +192,7 @@ func (s *station) settings(v *localui.Visit) page {
 			page{href: pagekit.SignerPath, label: "signer.title"},
 			page{href: pagekit.OpeningPath, label: "opening.title"},
 			page{href: pagekit.TotalsPath, label: "totals.title"},
+			page{href: pagekit.MethodListsPath, label: "methodlists.title"},
 			page{href: pagekit.CircularPath, label: "menu.circular"}),
 		under("index.accounts",
 			page{href: pagekit.PasswordPath, label: "account.password", off: s.InPractice},

@@ -6,6 +6,7 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/facts"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/localui/stationpages/pagekit"
@@ -101,6 +102,7 @@ func (s *Pages) home(w http.ResponseWriter, r *http.Request, v *localui.Visit) e
 // fillTasks sets the home page's checklists and to-do lines. It highlights at most one step as the
 // next, and none in the practice register, where the next lesson is highlighted.
 func (s *Pages) fillTasks(b *homeBody, v *localui.Visit, book *register.View, current map[string]bool, duties reportpages.Duties) error {
+	current["health"] = facts.Ready(book) // before the to-do lines, which lack that step's until then
 	todo, err := s.todo(v, book)
 	if err != nil {
 		return err
@@ -108,9 +110,7 @@ func (s *Pages) fillTasks(b *homeBody, v *localui.Visit, book *register.View, cu
 	b.Todo = append(b.Todo, todo...)
 	var list *taskList
 	if book.LastClosed() == 0 && !s.InPractice {
-		if list, b.Todo, err = s.goLive(v.Localizer, book, b.Empty, b.Todo, current); err != nil {
-			return err
-		}
+		list, b.Todo = s.goLive(v.Localizer, book, b.Empty, b.Todo, current)
 		b.Tasks = append(b.Tasks, list)
 	}
 	if !b.Empty {
@@ -157,7 +157,7 @@ func (s *Pages) todo(v *localui.Visit, book *register.View) ([]pagekit.Todo, err
 		s.AdminPages.FinalizeTodos, s.AdminPages.ClockTodos, s.AdminPages.DriveTodos, s.AdminPages.CaseTodos,
 		s.ReportPages.DoubleCountTodos, s.ReportPages.CircularTodos, s.ImportPages.ImportTodos, s.CheckPages.ReviewTodos, s.CheckPages.SampleTodos,
 		s.SlipPages.SlipTodos, s.SlipPages.AlteredAppTodos, s.SlipPages.PhoneTodos, s.RoundPages.Todos,
-		s.ReportPages.OpeningTodos, s.CheckPages.VisitorTodos, s.CheckPages.CoupleTodos, s.ReportPages.FigureTodos, s.listTodos,
+		s.ReportPages.OpeningTodos, s.ReportPages.MethodListTodos, s.CheckPages.VisitorTodos, s.CheckPages.CoupleTodos, s.ReportPages.FigureTodos, s.listTodos,
 		s.CheckPages.UnnamedTodos, s.CheckPages.OverdueTodos, s.CheckPages.OverwrittenTodos, s.CheckPages.DuplicateTodos, s.CheckPages.KinTodos,
 		s.MovePages.UnmatchedTodos, s.ImportPages.MissingValueTodos, s.AdminPages.PasswordTodos, s.AdminPages.SheetTodos, s.successionTodos)
 }

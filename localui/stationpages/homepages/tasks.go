@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"tramxa/appliance/fieldwork/slip"
-	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
@@ -59,11 +58,7 @@ const stepsPath = "/viec"
 // goLive returns a new station's checklist, shown until the first month is signed. It moves the to-do
 // lines that belong to an unfinished step into that step, and returns the others. current says, for each
 // step that depends on a count, whether the count is up to date.
-func (s *Pages) goLive(w localui.Localizer, book *register.View, empty bool, todo []pagekit.Todo, current map[string]bool) (*taskList, []pagekit.Todo, error) {
-	health, err := hasHealthList(book)
-	if err != nil {
-		return nil, nil, err
-	}
+func (s *Pages) goLive(w localui.Localizer, book *register.View, empty bool, todo []pagekit.Todo, current map[string]bool) (*taskList, []pagekit.Todo) {
 	staff := book.Territory().CountStaff(s.Today(), territory.Now, func(population.ID) bool { return true })
 	marks := book.Settings(book.NewestSeq())
 	list := &taskList{Title: w.Text("steps.go_live")}
@@ -98,7 +93,7 @@ func (s *Pages) goLive(w localui.Localizer, book *register.View, empty bool, tod
 	}
 	if s.ImportPages.Enabled() {
 		add("import", true, localui.ImportPath)
-		add("health", health, localui.ImportPath)
+		add("health", true, pagekit.MethodListsPath).Href = localui.ImportPath
 	} else if len(book.Areas()) == 0 {
 		add("areas", true, "/ghi/dia-ban")
 	} else {
@@ -108,28 +103,12 @@ func (s *Pages) goLive(w localui.Localizer, book *register.View, empty bool, tod
 	if !empty {
 		step.Details = append(step.Details, pagekit.Todo{Text: w.Text("step.opening.date", "date", book.Opening().Date.Vi()), Href: pagekit.OpeningPath})
 	}
-	add("collaborators", staff.Known && staff.Collaborators > 0, pagekit.CollaboratorsPath)
+	add("collaborators", staff.Complete && staff.Collaborators > 0, pagekit.CollaboratorsPath)
 	add("duplicates", true, "/nguoi-trung")
 	add("kin", true, pagekit.KinPath).Optional = true
 	add("visitors", true, pagekit.VisitorsPath)
 	add("sheets", false, pagekit.PrintPath)
-	return list, todo, nil
-}
-
-// hasHealthList reports whether the book has health data that did not come from a slip. An imported list
-// covers most persons who have any, so the first few suffice.
-func hasHealthList(book *register.View) (found bool, err error) {
-	left := 20
-	err = book.EachHealth(func(h *population.HealthState) bool {
-		for _, l := range book.LiveEntries(population.Ref{Type: population.TypeHealth, ID: h.ID}) {
-			m, _ := book.Meta(l.Seq)
-			o := book.Operation(uint64(m.Envelope.Op))
-			found = found || o == nil || o.What != slipentry.Operation
-		}
-		left--
-		return !found && left > 0
-	})
-	return found, err
+	return list, todo
 }
 
 func (s *Pages) stepPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -239,8 +218,8 @@ func (s *Pages) slipsHref(month population.Period) string {
 	return pagekit.SlipPath + "?ky=" + month.String()
 }
 
-// slipsStep is done when the slip of every open area is approved. For a commune that has
-// never used slips it is done when the month is over and has events.
+// slipsStep is done when the slip of every open area is approved. In a commune that has never used slips,
+// nothing shows that a month is complete. The step then stays open, but is optional once the month is over and has events.
 func (s *Pages) slipsStep(w localui.Localizer, book *register.View, month population.Period) (taskStep, error) {
 	step := taskStep{Name: "slips", Href: s.slipsHref(month), State: pagekit.StepOpen}
 	unused := true
@@ -255,7 +234,7 @@ func (s *Pages) slipsStep(w localui.Localizer, book *register.View, month popula
 			return step, nil
 		}
 		err = book.EntriesOfPeriod(month, func(population.LiveEntry) bool {
-			step.State, step.Details = pagekit.StepDone, []pagekit.Todo{{Text: w.Text("steps.no_slips")}}
+			step.Optional, step.Details = true, []pagekit.Todo{{Text: w.Text("steps.no_slips")}}
 			return false
 		}, population.KindBirth, population.KindDeath, population.KindArrival, population.KindDeparture)
 		return step, err

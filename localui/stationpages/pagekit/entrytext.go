@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
 	"tramxa/appliance/register/communepart"
+	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/pay"
 	"tramxa/localui"
 	"tramxa/localui/printout/dsx"
@@ -189,6 +190,9 @@ func describeOther(w localui.Localizer, v *register.View, e population.Entry, ad
 			add(w.Text("succession.title") + ": " + e.Value)
 		} else if value, ok := pay.ValueOf(e); ok {
 			describePayValue(w, v.Territory(), value, e.Value == "", add)
+		} else if area, ok := coverage.MethodsSettingArea(e.Name); ok {
+			describeAreas(w, v, []population.ID{area}, add)
+			add(methodsSettingText(w, e))
 		} else if communepart.IsSetting(e) {
 			add(w.Text("place.parts"))
 		} else if name := strings.TrimPrefix(e.Name, StepSetting); StepMarks[name] != "" {
@@ -260,6 +264,13 @@ func RoleName(w localui.Localizer, r population.Role) string {
 		return ""
 	}
 	return w.Text("role." + strconv.Itoa(int(r)))
+}
+
+func methodsSettingText(w localui.Localizer, e population.SettingChanged) string {
+	if e.Value == "" {
+		return w.Text("says.methods_withdrawn")
+	}
+	return w.Text("says.methods_confirmed")
 }
 
 func describeAreas(w localui.Localizer, v *register.View, ids []population.ID, add func(string)) {

@@ -24,6 +24,7 @@ const (
 	KinPath           = "/quan-he"         // uncertain mothers and spouses
 	LeftoverPath      = stationstatus.LeftoverPath
 	LetterPath        = "/thang/cong-van" // the cover letter of a report
+	MethodListsPath   = "/khhgd"          // the areas that lack a family planning list
 	OpeningPath       = "/mo-so"          // the opening date of the book
 	OverduePath       = "/thai-qua-han"   // overdue pregnancies
 	PasswordPath      = "/tai-khoan"      // changing the user's own password

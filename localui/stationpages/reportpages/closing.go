@@ -113,7 +113,11 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		if err != nil {
 			return err
 		}
-		b.Doubts = append(dueTodos(v.Localizer, p.left), b.Doubts...)
+		unlisted, err := methodListTodos(v.Localizer, book, m.To)
+		if err != nil {
+			return err
+		}
+		b.Doubts = slices.Concat(dueTodos(v.Localizer, p.left), b.Doubts, unlisted)
 		for _, part := range []func(*localui.Visit, *register.View, report.Months) ([]pagekit.Todo, error){
 			s.SlipPages.MissingSlipTodos, s.SlipPages.PendingRowTodos, s.MissingFigureTodos, s.missingTotalTodos, s.ListTodos,
 		} {

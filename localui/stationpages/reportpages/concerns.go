@@ -54,7 +54,7 @@ func remediesFor(v *localui.Visit) map[string]dashboard.Remedy {
 		"third_births":  list("subject=events&event=birth&birth-order=unknown"),
 	}
 	if pagekit.MayWrite(v.User) {
-		remedies["any_method"] = dashboard.Remedy{Key: "atlas.remedy_import", Href: localui.ImportPath}
+		remedies["any_method"] = dashboard.Remedy{Key: "atlas.remedy_import", Href: pagekit.MethodListsPath}
 	}
 	return remedies
 }

@@ -1,6 +1,6 @@
 // Package reportpages serves the reports: viewing, signing and reissuing them, PDFs and cover
 // letters, typed figures and targets, the monthly sheet of hamlets, the opening date and earlier
-// totals, lists for other agencies, the dashboard, and the adoption of a circular.
+// totals, the areas without a family planning list, lists for other agencies, the dashboard, and the adoption of a circular.
 package reportpages
 
 import (
@@ -69,6 +69,8 @@ func (s *Pages) Routes() {
 
 	s.Handle("GET "+pagekit.OpeningPath, access.Write, s.openingPage)
 	s.Handle("POST "+pagekit.OpeningPath, access.Write, s.openingPost)
+	s.Handle("GET "+pagekit.MethodListsPath, access.Write, s.methodListsPage)
+	s.Handle("POST "+pagekit.MethodListsPath, access.Write, s.methodListsPost)
 	s.Handle("GET "+pagekit.TotalsPath, access.Write, s.totalsPage)
 	s.Handle("POST "+pagekit.TotalsPath, access.Write, s.totalsPost)
 	s.Handle("POST "+pagekit.TotalsPath+"/tep", access.Write, s.totalsFilePost)

@@ -2,7 +2,6 @@ package slippages
 
 import (
 	"cmp"
-	"errors"
 	"net/http"
 	"slices"
 	"strconv"
@@ -247,45 +246,6 @@ func (s *Pages) slipLines(w localui.Localizer, book *register.View, month popula
 		lines = append(lines, l)
 	}
 	return lines
-}
-
-// MissingSlipTodos returns the signing page's warnings about a month's unfinished or missing
-// slips. It returns none if the month has no slips and no area has a collaborator to write one.
-func (s *Pages) MissingSlipTodos(v *localui.Visit, book *register.View, m report.Months) (lines []pagekit.Todo, err error) {
-	if s.Slips == nil || m.From != m.To {
-		return nil, nil
-	}
-	typing, missing, expected := 0, 0, false
-	for _, a := range book.Areas() {
-		now, err := s.Slips.Get(slip.Key{Area: a.ID, Month: m.To})
-		if errors.Is(err, slip.ErrDamaged) {
-			continue // PendingRowTodos reports it
-		}
-		if err != nil {
-			return nil, err
-		}
-		switch {
-		case isRecordedDraft(now), len(now.Rows) == 0 && now.State() != slip.Approved && now.State() != slip.HandedIn:
-			if expectsSlip(book, now.Key) {
-				missing++
-			}
-		case now.State() == slip.Draft && len(now.Rows) > 0:
-			typing++
-		}
-		area := book.Territory().Area(a.ID, m.To.Last())
-		expected = expected || now.Lines > 0 || !area.Closed && area.Collaborator.Number != 0 && !area.Collaborator.Left
-	}
-	if !expected {
-		return nil, nil
-	}
-	href := pagekit.SlipPath + "?ky=" + m.To.String()
-	if typing > 0 {
-		lines = append(lines, pagekit.Todo{Text: v.Text("slip.todo_typing", "n", strconv.Itoa(typing)), Href: href})
-	}
-	if missing > 0 {
-		lines = append(lines, pagekit.Todo{Text: v.Text("slip.todo_missing", "n", strconv.Itoa(missing)), Href: href})
-	}
-	return lines, nil
 }
 
 // SlipTodos returns the home page's to-do lines for recent slips that await approval or were returned, and for open reports.
