@@ -65,7 +65,7 @@ func (b testBook) book() indicator.Book {
 			b.change(per, m)
 		}
 	}
-	return indicator.Book{Series: indicator.Series{First: b.opened, Months: months}, Span: span}
+	return indicator.Book{Series: indicator.Series{First: b.opened, Months: months}, Span: span, MethodsAtOpening: true}
 }
 
 // show builds a page for communes named A, B, C… The query's default period is 2026.

@@ -57,7 +57,7 @@ func newStation(t *testing.T) *pagetest.Station {
 			}}).IDs[2]
 		w.RecordConfirmed(population.ChildrenReported{Person: wife, Date: opened, Total: c.sons + c.daughters, Sons: c.sons, Daughters: c.daughters})
 		if c.method != 0 {
-			w.RecordConfirmed(population.ContraceptionStarted{Person: wife, Date: pagetest.Day(2027, 2, 1), Method: c.method, How: 1})
+			w.RecordConfirmed(population.ContraceptionStarted{Person: wife, Date: pagetest.Day(2027, 2, 1), Method: c.method, How: 3})
 		}
 	}
 	return w

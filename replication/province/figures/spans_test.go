@@ -124,7 +124,7 @@ func TestFiguresCoverTheObservedSpans(t *testing.T) {
 	health.write(third, vague, health.birth(2, "2025-07-20"), check(third.Child.ID, 2, "2025-06-02", 5, 6, 7, 8, 9),
 		check(health.wife(0), 1, "2025-01-10", 1, 2), check(health.wife(0), 1, "2025-02-10", 3, 4))
 	for home := 5; home < 10; home++ {
-		health.write(population.ContraceptionStarted{Person: health.wife(home), Method: 1, How: 1, Date: date("2025-02-01"), Period: population.MonthPeriod(2025, 2)})
+		health.write(population.ContraceptionStarted{Person: health.wife(home), Method: 1, How: 3, Date: date("2025-02-01"), Period: population.MonthPeriod(2025, 2)})
 	}
 	health.write(check(health.wife(3), 1, "2025-11-10", 1, 2, 3, 4), check(health.wife(4), 1, "2025-11-10", 1, 2, 3, 4)).close("2025-12")
 	replaced := book().register("2024-12-31", 20, young).births(1, 3).close("2025-03")
