@@ -26,7 +26,7 @@ var keypadFields = slices.Concat(
 	strings.Fields(`year-plan:*`),
 	// Days that population.ParseViDate reads, and whose handlers refuse a year alone.
 	strings.Fields(`_territory:date cases:ngay opening:ngay paper-form:ngay-nhan paper-preview:ngay-nhan print:tu-ngay
-		sector:ngay setup-clock:date sharing-grant:day sharing-grant:until`),
+		sector:ngay setup-clock:date sharing-grant:day sharing-grant:until users:date`),
 	// Fields that package forms reads.
 	strings.Fields(`_fields:* suspense:ngay`),
 	// Times that ParseTimeOfDay reads.
