@@ -1,6 +1,8 @@
 package eventlist
 
 import (
+	"slices"
+
 	"tramxa/appliance/exchange/rowmatch"
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/kin"
@@ -103,19 +105,40 @@ func headsAmongArrivals(rows []Row) map[string]bool {
 // A name and a hamlet identify a household only if that person is its head. They do not if the list says that
 // the head arrives too: a family that moves in under Nguyễn Văn Hùng does not join the hamlet's other Nguyễn Văn Hùng.
 func (c *comparer) headOfNewcomer(it *Item, head rowmatch.Result) rowmatch.Result {
-	p := c.v.Person(head.Person)
-	byNumber := head.Verdict == rowmatch.Sure && !head.Alone // the household's number agrees
-	if p == nil || byNumber {
+	if head.Verdict == rowmatch.Sure && !head.Alone { // the household's number agrees
 		return head
 	}
-
-	hasArrived := nearest(c.events.of(Arrival, p.ID), it.Date, sameMove) != nil
-	if c.arrivingHeads[population.VariantKey(it.Head)] && !hasArrived {
-		return rowmatch.Result{}
+	if c.arrivingHeads[population.VariantKey(it.Head)] {
+		return c.arrivedHead(it)
 	}
 
-	if p.Relation != population.RelHead {
+	if p := c.v.Person(head.Person); p != nil && p.Relation != population.RelHead {
 		head.Verdict = rowmatch.Likely
 	}
 	return head
+}
+
+// arrivedHead returns the only head who has the name of a row's head and arrived at about the row's date.
+// It returns no person until that arrival is recorded.
+func (c *comparer) arrivedHead(it *Item) rowmatch.Result {
+	var arrived []population.ID
+	for _, e := range c.events.all {
+		if e.Kind != Arrival || apart(e.Date, it.Date) > sameMove {
+			continue
+		}
+		if p := c.v.Person(e.Person); p != nil && p.Relation == population.RelHead && areVariants(p.Name, it.Head) && c.livesIn(p, it.Areas) {
+			arrived = append(arrived, p.ID)
+		}
+	}
+
+	if len(arrived) != 1 {
+		return rowmatch.Result{}
+	}
+	return rowmatch.Result{Person: arrived[0], Verdict: rowmatch.Sure}
+}
+
+// livesIn reports whether p lives in one of a hamlet's areas. It is true if the hamlet is unknown, and areas is empty.
+func (c *comparer) livesIn(p *population.Person, areas []population.ID) bool {
+	h := c.v.Household(p.Household())
+	return h != nil && (len(areas) == 0 || slices.Contains(areas, h.Area))
 }

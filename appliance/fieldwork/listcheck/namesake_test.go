@@ -6,6 +6,7 @@ import (
 	"tramxa/appliance/fieldwork/listcheck"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/population"
+	"tramxa/appliance/synthetic/appliancetest"
 )
 
 // The rows of these tests are about strangers who bear the name of one resident of newVillage.
@@ -101,8 +102,15 @@ func TestArrivingFamilyDoesNotJoinItsHeadsNamesake(t *testing.T) {
 	const son = "Tạ Gia Bảo;Nam;16/06/2015;14/07/2026;Thôn 1;Tạ Văn Minh;Con\n"
 	s.expect(arrivals+son, "missing")
 
-	r := s.expect(arrivals+"Tạ Văn Minh;Nam;20/11/1975;14/07/2026;Thôn 1;Tạ Văn Minh;Chủ hộ\n"+son, "missing no_household", "missing no_household")
+	const family = arrivals + "Tạ Văn Minh;Nam;20/11/1975;14/07/2026;Thôn 1;Tạ Văn Minh;Chủ hộ\n" + son
+	r := s.expect(family, "missing no_household", "missing no_household")
 	expectForm(t, r, 1, "ho", "")
+
+	// Once the head's arrival is recorded, his son follows him.
+	opened := population.HouseholdOpened{Type: population.KindFamily, Area: s.area, Number: population.HouseholdNumber{Number: 5}, Date: day(2026, 7, 14)}
+	head := appliancetest.Member("Tạ Văn Minh", population.RelHead, population.Male, day(1975, 11, 20), population.Widowed)
+	home := s.MustConfirm(2, "thử", opened, population.Arrival{Household: population.PlaceholderID(1), Member: head, Date: opened.Date}).IDs[0]
+	expectForm(t, s.expect(family, "agrees", "missing"), 1, "ho", home.String())
 
 	// The only Ngô Văn Khang of the hamlet heads no household.
 	s.expect(arrivals+"Ngô Gia Bảo;Nam;16/06/2020;14/07/2026;Thôn 1;Ngô Văn Khang;Con\n", "missing unsure")

@@ -69,6 +69,16 @@ func TestCompareTakesNoNamesake(t *testing.T) {
 	b.Get("/so-danh-sach").Is(200).MustContain("Chưa có trong sổ <b>1</b>")
 }
 
+func TestPossibleNamesakeCanBeAddedAsAnotherPerson(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithLists).WithUsers()
+	w.AddFamily()
+	b := w.Login("nam")
+
+	page := b.UploadList("/so-danh-sach", "hoc sinh.csv", "Họ và tên;Ngày sinh;Địa chỉ\nNguyễn Thị Chi;2012;xã Ia Hrung\n").Is(200)
+	page.MustContain("Có thể là người khác trùng tên.")
+	b.Get(hrefOf(t, page, `/so-danh-sach/dong/0`) + "?q=an").Is(200).MustContain("/ghi/bo-sot")
+}
+
 // Residents of a collective household are matched like any others.
 func TestCompareADormitory(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()

@@ -70,6 +70,14 @@ func TestCompareAListOfDeaths(t *testing.T) {
 	}
 }
 
+func TestRemarkAndNamesakeAreBothShown(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithLists).WithUsers()
+	w.AddVillage()
+
+	const list = "DANH SÁCH ĐĂNG KÝ KHAI TỬ QUÝ I NĂM 2027\nHọ và tên,Năm sinh,Ngày chết,Ghi chú\nLê Văn Tám,1960,15/02/2027,Hỏa táng\n"
+	w.Login("nam").UploadList("/so-danh-sach", "khai tu.csv", list).Is(200).MustContain("hãy đọc ghi chú của dòng này", "Có thể là người khác trùng tên.")
+}
+
 func TestCompareAsksForKindSourceAndSpan(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	w.AddVillage()
