@@ -133,7 +133,7 @@ func (b *Book) Open() (backlog []Row) {
 			continue
 		}
 		p.unlisted = true
-		p.details = &details{ethnicity: p.Home.Area.Ethnicity, residence: Present}
+		p.details = &details{ethnicity: p.Home.Area.Ethnicity, residence: p.Mother.resident().Residence}
 		b.backlog = append(b.backlog, Event{Kind: "birth", Month: b.First, Date: p.Born, Who: p.resident()})
 		backlog = append(backlog, Row{Table: 1, Home: p.Home, Who: []*Person{p.Mother}, Values: map[string]string{
 			"child.name":      p.Name,
