@@ -18,7 +18,7 @@ import (
 	"tramxa/replication/province/yearplan"
 )
 
-// A commune with a book and one on paper make one total at the hub and at the nation (issue 72).
+// A commune with a book and one on paper make one total at the hub and at the nation.
 func TestPagesHaveTheTotalsOfTheReport(t *testing.T) {
 	w := provincetest.Open(t, synthetic.NewProvince(synthetic.ProvinceOptions{Communes: 2, Persons: 50, Months: 20, Signed: -1,
 		Today: population.Date{Year: 2027, Month: 1, Day: 20}}))

@@ -49,7 +49,7 @@ func TestARateIsTheSameForAnyPeriod(t *testing.T) {
 	}
 }
 
-// Two communes of 1,000 women have 5 births a month. One has not closed December, and types a death (issue 72).
+// Two communes of 1,000 women have 5 births a month. One has not closed December, and types a death.
 func TestAnEventInAnOpenMonthChangesNoRate(t *testing.T) {
 	december := january + 23
 	closed, waiting, typing := constant(january, december, 5), constant(january, december-1, 5), constant(january, december-1, 5)

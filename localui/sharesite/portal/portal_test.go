@@ -162,7 +162,7 @@ func TestFiguresKeepTheStatusOfTheirCells(t *testing.T) {
 	}
 }
 
-// A second commune opens its book in November, and the total goes from 30 persons to 90 (issue 72).
+// A second commune opens its book in November, and the total goes from 30 persons to 90.
 func TestTrendDoesNotDrawTheRolloutAsGrowth(t *testing.T) {
 	rising := regexp.MustCompile(`<path d="M[\d. ]+l\d{2,}[\d.]*-\d{2,}[\d.]*"`)
 	for _, c := range []struct {
