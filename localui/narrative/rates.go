@@ -120,6 +120,9 @@ func (p *period) rateRemark(item yearplan.Item, f rates.Figure) string {
 	if f.Unrecorded > 0 && !(f.ExceedsBooks && f.Parts < f.Reporting) { // otherwise said above
 		remarks = append(remarks, "không gồm "+num(f.Unrecorded)+" sổ chưa ghi mục này")
 	}
+	if countsCouples := i.Code == "any_method" || i.Code == "modern_method"; countsCouples && f.Unknown > 0 {
+		remarks = append(remarks, "không gồm "+num(f.Unknown)+" cặp ở địa bàn chưa có danh sách KHHGĐ")
+	}
 	if f.Small {
 		remarks = append(remarks, "ít trường hợp, chỉ để tham khảo")
 	}

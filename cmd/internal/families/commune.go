@@ -58,6 +58,7 @@ type Person struct {
 	pregnancy *pregnancy
 	conceived bool // in this year
 	screened  bool
+	examined  time.Time  // the day of the premarital check, or zero
 	checkedIn time.Month // of the last check as an older person
 	id        int
 	details   *details // nil until a Book records the person

@@ -122,6 +122,7 @@ func (c *Commune) examine(p *Person) {
 		p.screened = true
 		day, written := c.day()
 		row := c.write(12, p.Home, p, "date", written)
+		p.examined = day
 		c.count(p, day, "premarital")
 		if c.chance(0.3) {
 			row.Values["follow_up"] = "1"

@@ -164,8 +164,11 @@ func (c *Commune) marry(groom *Person) {
 		row.Values["kin"] = "1"
 		tags = append(tags, "married kin")
 	}
-	if c.chance(0.5) {
+	marked := c.chance(0.5)
+	if marked {
 		row.Values["counselled"] = "1"
+	}
+	if marked || groom.examinedBy(day) && bride.examinedBy(day) {
 		c.count(groom, day, "counselled")
 	}
 	wed(groom, bride, day)
@@ -185,6 +188,11 @@ func (c *Commune) marry(groom *Person) {
 		from.remove(bride)
 		h.add(bride, "Con dâu")
 	}
+}
+
+// examinedBy reports whether p had a premarital check on or before a day.
+func (p *Person) examinedBy(day time.Time) bool {
+	return !p.examined.IsZero() && !p.examined.After(day)
 }
 
 func (c *Commune) writeArrival(p *Person, relation string, day time.Time, written string) {

@@ -13,6 +13,7 @@ import (
 
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/query"
 	"tramxa/appliance/reporting/savedquery"
 	"tramxa/appliance/synthetic/appliancetest"
@@ -37,6 +38,7 @@ func newStation(t *testing.T) *pagetest.Station {
 	opened := pagetest.Day(2027, 1, 1)
 	for _, n := range []uint32{2, 3} {
 		w.MustRecord(1, population.AreaDefined{Number: n, Unit: 23764, Hamlet: fmt.Sprint("Thôn ", n), Date: opened})
+		w.MustRecord(1, population.SettingChanged{Name: coverage.MethodsSetting(w.AreaID(n)), Value: "yes"}) // nobody used a method at the opening
 	}
 	w.MustRecord(1, population.UserCreated{Login: "ctv", Name: "Siu Blin", Role: population.RoleCollaborator, Areas: []population.ID{w.AreaID(2)}})
 	w.MustRecord(1, population.UserCreated{Login: "moi", Name: "Siu Mới", Role: population.RoleCollaborator})
@@ -57,7 +59,7 @@ func newStation(t *testing.T) *pagetest.Station {
 			}}).IDs[2]
 		w.RecordConfirmed(population.ChildrenReported{Person: wife, Date: opened, Total: c.sons + c.daughters, Sons: c.sons, Daughters: c.daughters})
 		if c.method != 0 {
-			w.RecordConfirmed(population.ContraceptionStarted{Person: wife, Date: pagetest.Day(2027, 2, 1), Method: c.method, How: 3})
+			w.RecordConfirmed(population.ContraceptionStarted{Person: wife, Date: pagetest.Day(2027, 2, 1), Method: c.method, How: 1})
 		}
 	}
 	return w

@@ -2,6 +2,7 @@ package slippages
 
 import (
 	"errors"
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -97,7 +98,7 @@ func (s *Pages) monthsWithoutSlips(v *localui.Visit, book *register.View, m repo
 func noSlipTodo(v *localui.Visit, months ...population.Period) pagekit.Todo {
 	var names []string
 	for _, month := range months[:len(months)-1] {
-		names = append(names, strconv.Itoa(month.Month()))
+		names = append(names, fmt.Sprintf("%02d", month.Month()))
 	}
 	names = append(names, v.Period(months[len(months)-1]))
 	return pagekit.Todo{Text: v.Text("slip.todo_none", "months", strings.Join(names, ", ")), Href: pagekit.SlipPath + "?ky=" + months[0].String()}
