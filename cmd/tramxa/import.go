@@ -67,7 +67,7 @@ func stationImportCommand(std cliout.Stdio) *cobra.Command {
 		}
 		return nil
 	}
-	show := &importOutput{out: std.Out, progress: &cliout.ProgressPrinter{W: std.Err}}
+	show := &importOutput{out: std.Out, errOut: std.Err, progress: &cliout.ProgressPrinter{W: std.Err}}
 	cmd.PersistentPreRun = func(*cobra.Command, []string) {
 		show.asJSON = *asJSON
 		if f.Changed("lang") {
@@ -163,6 +163,7 @@ func setMapping(q url.Values, name string, overrides columnmap.Mapping) error {
 type importOutput struct {
 	asJSON   bool
 	out      io.Writer
+	errOut   io.Writer
 	progress *cliout.ProgressPrinter
 	in       importapi.Language
 	lines    cliout.LineSplitter
@@ -209,6 +210,7 @@ func (s *importOutput) finish(err error) error {
 		if !s.asJSON {
 			o.Show(s.out, s.in)
 		}
+		o.WarnOfNames(s.errOut, s.in)
 		if o.Taken+o.Known == 0 && o.Undecided > 0 {
 			return cliout.Refusedf("no line of the file can be taken without a decision")
 		}

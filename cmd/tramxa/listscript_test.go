@@ -130,3 +130,16 @@ func TestCommandsRejectOrReportNamesakes(t *testing.T) {
 	check(0, "residents=no", "import", s.file(header+"Lê Văn An;1960;Tày\n"))
 	check(cliout.ExitRefused, "line 2: có thể chỉ trùng tên", "import", s.file(header+"Hà Thị Lụa;1962;Tày\n"), "--answer", "residents=no")
 }
+
+func TestImportWarnsOfOneWordNames(t *testing.T) {
+	t.Parallel()
+	s := newListScript(t)
+	list := s.file(scriptHeader + "1;Blơ;Chủ hộ;Nam;15/01/1960\n1;Hnhach;Vợ;Nữ;21/07/1962\n")
+	for _, args := range [][]string{{"--preview"}, {"--json"}} {
+		_, stderr := s.station(0, append([]string{"import", list, "--hamlet", "Làng Kép"}, args...)...)
+		if !regexp.MustCompile(`(?m)^warning: 2 .* 2 .*họ`).MatchString(stderr) {
+			t.Errorf("%s: got %q on stderr, want a warning about 2 of 2 names", args, stderr)
+		}
+	}
+	s.wantBook(`Hnhach`)
+}

@@ -43,22 +43,6 @@ func TestAddressOnTwoLines(t *testing.T) {
 	}
 }
 
-func TestStepchildRelation(t *testing.T) {
-	var got []population.Code
-	for x := range understand(t, `Hộ số;Họ và tên;Quan hệ;Giới tính
-1;Lê An;Chủ hộ;Nam
-1;Hồ Ba;Con riêng của vợ;Nam
-1;Lê Ca;Con riêng của chồng;Nam
-2;Vũ Na;Chủ hộ;Nữ
-2;Hà Du;con riêng chồng;Nữ
-`, columnmap.Mapping{}).People() {
-		got = append(got, x.Member.Relation)
-	}
-	if want := []population.Code{population.RelHead, population.RelOther, population.RelChild, population.RelHead, population.RelOther}; !slices.Equal(got, want) {
-		t.Errorf("got %v, want %v", got, want)
-	}
-}
-
 // spoil returns a cell with a mistake, or with something added that does not belong in it.
 func spoil(rng *rand.Rand, cell string) string {
 	junk := []string{"\n", "\r\n", "\t", "\x01", "\x7f", "\u0085", "\u00a0", "\u200b", "\u202e", "\u0301", "😀", " (A)", " 2", "?", "*", "\"", "/", ", 1985", " (ghi chú",

@@ -170,6 +170,7 @@ func (s *sheet) identify(o Options) {
 	in := s.sample()
 	s.readTitle()
 	s.rejectHeadings(in)
+	s.joinNameParts(in)
 	s.joinNames(in)
 	s.splitDates(in)
 	s.assignToRelatives()
@@ -179,9 +180,6 @@ func (s *sheet) identify(o Options) {
 	s.guess(in)
 	for i := range s.cols {
 		c := &s.cols[i]
-		if c.means == "" && !s.means(ColSurname) && i+1 < len(s.cols) && s.cols[i+1].means == ColName && in.mostly(i+1, isName(1, 1)) && in.mostly(i, isName(1, 4)) {
-			c.means, c.guessed = ColSurname, true
-		}
 		if c.means == ColName && !c.said && s.means(ColSurname) && in.mostly(i, isName(1, 1)) {
 			c.means = ColGiven
 		}
@@ -227,6 +225,9 @@ func (s *sheet) rejectHeadings(in *sample) {
 func (s *sheet) joinNames(in *sample) {
 	for i := 1; i < len(s.cols); i++ {
 		c, before := &s.cols[i], s.cols[i-1]
+		if c.joined {
+			continue
+		}
 		named := before.means == ColName || before.means == ColHead || slices.Contains(relatives, before.means)
 		follows := c.means == before.means || c.blank && c.means == "" || c.means == ColGiven && before.means == ColName
 		if c.said && c.means != before.means || !follows || before.joined || !in.mostly(i, isName(1, 1)) || in.mostly(i, byContent[0].fits) && len(in.values[i]) > 1 {
@@ -491,7 +492,7 @@ func (s *sheet) choose(in *sample) {
 		best, ok := s.of[c.means]
 		_, taken := s.spare[c.means]
 		switch {
-		case !ok || best == i || c.means == ColMethodMonth || c.joined && best == i-1:
+		case !ok || best == i || c.means == ColMethodMonth || c.joined && best == s.nameStart(i):
 		case !taken && (c.means == ColBorn && in.sameYears(i, best) || c.means == ColID && in.varied(i) && !strings.HasPrefix(c.header, s.cols[best].header)):
 			s.spare[c.means] = i
 		default:

@@ -70,6 +70,9 @@ func (p *Plan) describe() {
 			return true
 		}
 		p.Lines++
+		if name := x.Member.Name; name != "" && !strings.Contains(population.SpacedName(name), " ") {
+			p.oneWordNames++
+		}
 		p.tally(x, row)
 		p.couples = p.couples || p.suggestsMarriage(x, s)
 		losses.add(x, s, p.options)

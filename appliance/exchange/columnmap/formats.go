@@ -148,8 +148,8 @@ func (s *sheet) cell(r tablereader.Row, c Column) tablereader.Cell {
 		return tablereader.Cell{}
 	}
 	x := s.cellAt(r, i)
-	if i+1 < len(s.cols) && s.cols[i+1].joined {
-		if rest := s.cellAt(r, i+1); rest.Text != "" && (!rest.Merged || rest.Text != x.Text) {
+	for k := i + 1; k < len(s.cols) && s.cols[k].joined; k++ {
+		if rest := s.cellAt(r, k); strings.Trim(rest.Text, "-–") != "" && (!rest.Merged || rest.Text != s.cellAt(r, k-1).Text) {
 			x.Text = strings.TrimSpace(x.Text + " " + rest.Text)
 		}
 	}

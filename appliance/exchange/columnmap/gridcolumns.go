@@ -26,6 +26,7 @@ func (g *Grid) Identify(m Mapping, event Column) {
 	}
 	in := g.sample()
 	g.readHeadings(m)
+	g.head.joinNameParts(in)
 	g.head.joinNames(in)
 	g.head.splitDates(in)
 	g.guessByContent(in)
@@ -202,7 +203,7 @@ func (g *Grid) chooseName(in *sample) {
 	expected := map[Column][]Column{ColBirthDate: {ColMother, ColFather}, ColMarriageDate: {ColSpouse}, ColDivorceDate: {ColSpouse}}[g.event]
 	for i, c := range cols {
 		switch {
-		case c.means == ColName && i != best && !(c.joined && i == best+1):
+		case c.means == ColName && g.head.nameStart(i) != best:
 			cols[i].means = ColName.Of(Other)
 		case slices.Contains(relatives, c.means) && !slices.Contains(expected, c.means) && !c.said && (best >= 0 && !g.named[best] || g.head.means(ColGiven)):
 			cols[i].guessed = true

@@ -11,7 +11,6 @@ import (
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/cellvalue"
-	"tramxa/appliance/population/kin"
 )
 
 // maxCell is the maximum length in bytes of a person's text fields.
@@ -29,7 +28,7 @@ type Person struct {
 	Hamlet   string
 	House    string                     // the household number as written
 	Number   population.HouseholdNumber // zero if households must be numbered sequentially
-	Same     bool                       // the row has no household number and continues the household above
+	Same     bool                       // the row has no household number; House and Number are those of the row above
 	Address  string
 	Kind     population.HouseholdKind
 	Order    int
@@ -45,8 +44,6 @@ type Person struct {
 	Lost     []DroppedValue
 
 	BlockHamlet bool // like InBlock, for Hamlet
-	ByHead      bool // House is the name of the head, which households may share
-	Ungrouped   bool // no column says which household the row belongs to
 }
 
 // DroppedValue is a cell value that was left out, with the reason.
@@ -57,18 +54,17 @@ type DroppedValue struct {
 }
 
 type reader struct {
-	plan    *Plan
-	sheet   *sheet
-	words   map[Column]*values
-	house   string // of the line above
-	num     population.HouseholdNumber
-	any     bool           // a household has begun
-	place   string         // hamlet named by the last subheading
-	above   string         // the name in the row above, as written
-	twins   int            // consecutive rows whose names differ only in what was left out
-	headSex population.Sex // of the last head
-	banner  banner
-	p       Person
+	plan   *Plan
+	sheet  *sheet
+	words  map[Column]*values
+	house  string // of the line above
+	num    population.HouseholdNumber
+	any    bool   // a household has begun
+	place  string // hamlet named by the last subheading
+	above  string // the name in the row above, as written
+	twins  int    // consecutive rows whose names differ only in what was left out
+	banner banner
+	p      Person
 }
 
 func (r *reader) lose(c Column, why Reason, written string) {
@@ -121,11 +117,7 @@ func (r *reader) read(row tablereader.Row) *Person {
 	r.relation(row)
 	r.where(row)
 	r.household(row)
-	p.Ungrouped = p.House == "" && !s.has(ColRelation) && !s.has(ColHead)
 	r.sex(row)
-	if p.Member.Relation == population.RelHead {
-		r.headSex = p.Member.Sex
-	}
 	r.born(row)
 	for _, f := range wordFields {
 		p.Member.Set(f, r.word(row, ColumnOf(f)))
@@ -204,9 +196,6 @@ func (r *reader) relation(row tablereader.Row) {
 	m := &r.p.Member
 	r.p.Relation = r.text(row, ColRelation)
 	m.Relation = r.coded(ColRelation, r.p.Relation)
-	if m.Relation == population.RelOther && r.headSex != population.SexUnknown && kin.SoleParent(r.p.Relation) == r.headSex {
-		m.Relation = population.RelChild
-	}
 	if m.Relation != 0 || r.p.Head == "" {
 		return
 	}
@@ -237,8 +226,8 @@ func (r *reader) where(row tablereader.Row) {
 	}
 }
 
-// household parses the household number. If the number is written only once, the following rows
-// belong to it up to the next head.
+// household parses the household number. If the number is written only once, it is carried down
+// to the next head. The importer decides whether those rows belong to it.
 func (r *reader) household(row tablereader.Row) {
 	p, s := &r.p, r.sheet
 	p.House = r.text(row, ColNumber)
@@ -248,11 +237,7 @@ func (r *reader) household(row tablereader.Row) {
 		}
 		return
 	}
-	if !s.namesHeadsOnly() && r.joinBanner() {
-		return
-	}
-	if p.Head != "" && s.namesHeadsOnly() && !crossed(p.Head) { // the rows may be sorted by name
-		p.House, r.house, p.ByHead = p.Head, p.Head, true
+	if r.joinBanner() {
 		return
 	}
 	if p.House == "" {

@@ -61,6 +61,8 @@ type Plan struct {
 	unnumbered bool            // a person has no household number
 	bare       map[Column]bool // screenings that do not name their diseases
 	marked     map[Reason]*Question
+
+	oneWordNames int // persons whose name has one word
 }
 
 // ErrNoList is returned for a table that contains no list of persons.
@@ -249,13 +251,6 @@ func (p *Plan) HasColumn(c Column) bool {
 	return slices.ContainsFunc(p.sheets, func(s *sheet) bool { return s.has(c) && !s.list })
 }
 
-// NamesHeadsOnly reports whether any sheet identifies households only by the names of their heads.
-func (p *Plan) NamesHeadsOnly() bool { return slices.ContainsFunc(p.sheets, (*sheet).namesHeadsOnly) }
-
-func (s *sheet) namesHeadsOnly() bool {
-	return !s.list && s.has(ColHead) && !s.has(ColNumber) && !s.has(ColRelation)
-}
-
 // OnlyHealthLists reports whether all sheets hold health data for existing persons, and no households.
 func (p *Plan) OnlyHealthLists() bool {
 	return !slices.ContainsFunc(p.sheets, func(s *sheet) bool { return !s.list })
@@ -268,6 +263,9 @@ func (p *Plan) UnusedColumns() []ColumnPlan {
 
 // Complete reports whether the whole file was read, with no open questions, warnings or doubtful rows.
 func (p *Plan) Complete() bool {
+	if p.hasOneWordNames() {
+		return false
+	}
 	return len(p.Questions)+len(p.Warnings)+len(p.UnusedColumns()) == 0 && !slices.ContainsFunc(p.Aside, SkippedRow.Doubtful) &&
 		!slices.ContainsFunc(p.Columns, func(c ColumnPlan) bool { return c.Unread > 0 })
 }

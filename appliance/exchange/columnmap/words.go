@@ -116,7 +116,7 @@ func match(list codelist.List, text string) []codelist.Item {
 	text = strings.TrimRight(text, " .,;*")
 	items := codelist.Match(list, text)
 	if len(items) == 0 && list == codelist.Relation {
-		if kin.SoleParent(text) != population.SexUnknown { // the reader knows whether that parent is the head
+		if kin.SoleParent(text) != population.SexUnknown { // the importer knows whether that parent is the head
 			other, _ := codelist.Lookup(list, population.RelOther)
 			return []codelist.Item{other}
 		}

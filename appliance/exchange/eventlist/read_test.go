@@ -83,6 +83,9 @@ var lists = []struct{ name, file, want string }{
 	{"births without years", "Trẻ sinh năm 2026\nHọ tên,Ngày sinh,Họ tên mẹ\nPhạm Na,15/3,Đỗ Thị Dung\nChưa đặt tên,16/3,Lý Thị Mơ\n",
 		"births 15/03/2026 | Phạm Na 15/03/2026 | Đỗ Thị Dung f\nbirths 16/03/2026 | Lý Thị Mơ f"},
 	{"unknown headings", "Khai tử\nAi,SN,Hôm\nLê Văn An,22/05/1944,15/02/2026\n", "deaths 15/02/2026 | Lê Văn An 22/05/1944"},
+	{"a name in two columns", "Ho,Ten,Nam sinh,Ngay chet\nLê Văn,An,1944,15/02/2026\n", "deaths 15/02/2026 | Lê Văn An 1944"},
+	{"a mother's name in two columns", "Trẻ sinh năm 2026\nHọ,Tên đệm,Tên,Ngày sinh,Họ mẹ,Tên mẹ\nPhạm,Thị,Mơ,15/3,Đỗ Thị,Dung\n",
+		"births 15/03/2026 | Phạm Thị Mơ 15/03/2026 | Đỗ Thị Dung f"},
 	{"a bad date", "Ho ten,Nam sinh,Ngay chet\nLe Van An,1944,31/02/2026\n", "deaths | Le Van An 1944"},
 }
 

@@ -43,9 +43,13 @@ type assembly struct {
 	mixed   bool              // the rows of some household are not adjacent
 	keys    map[string]string // by hamlet
 	hamlets []hamletKey
-	heads   map[int]int // see resolveHeads
 	texts   stringArena
 	answers map[string]string
+
+	heads    *headFinder
+	ofHead   map[*headRow]int    // the group of each head whose row has been read
+	early    map[*headRow]*group // the members who are listed before their head
+	unplaced map[place]int       // see unplacedGroup
 }
 
 type hamletKey struct {
@@ -83,21 +87,29 @@ func Assemble(p *columnmap.Plan, o columnmap.Options) *Book {
 func AssembleFunc(p *columnmap.Plan, o columnmap.Options, visit func(*columnmap.Person)) *Book {
 	defer limitMemory(p.Lines)()
 	a := &assembly{
-		book:    &Book{Lines: p.Locator(), Digest: p.Digest(), options: o},
-		index:   make(map[place][]int32),
-		numbers: make(map[uint64]int),
-		last:    -1,
-		keys:    make(map[string]string),
-		answers: p.Mapping().Answers,
+		book:     &Book{Lines: p.Locator(), Digest: p.Digest(), options: o},
+		index:    make(map[place][]int32),
+		numbers:  make(map[uint64]int),
+		last:     -1,
+		keys:     make(map[string]string),
+		answers:  p.Mapping().Answers,
+		ofHead:   make(map[*headRow]int),
+		early:    make(map[*headRow]*group),
+		unplaced: make(map[place]int),
 	}
 	a.book.unattended = o.Unattended
 	a.book.answers = a.answers
 	a.book.derived = !p.HasColumn(columnmap.ColRelation)
 	a.book.inferred = p.InfersCouples()
-	a.heads = a.resolveHeads(p)
+	a.heads = a.newHeadFinder(p)
 	for x := range p.People() {
 		visit(x)
 		a.add(x)
+	}
+	for _, g := range a.early { // the rows of their heads are held
+		for _, line := range g.Lines {
+			a.book.refuse(line, columnmap.ColRelation, NoHead)
+		}
 	}
 	a.groups = slices.DeleteFunc(a.groups, func(g group) bool { return len(g.Members) == 0 })
 	a.joinStrays()
@@ -129,43 +141,121 @@ func (b *Book) refuse(line int, c columnmap.Column, why Reason) {
 func (a *assembly) add(x *columnmap.Person) {
 	b := a.book
 	b.Count++
+	var at placement
+	if !x.Listed {
+		at = a.heads.place(x, a.clueOf(x))
+	}
+
 	for _, l := range x.Lost {
 		if l.Column == columnmap.ColName && x.Member.Name == "" {
 			b.refuse(x.At, l.Column, l.Reason)
 			return
 		}
 	}
-	head, shared := a.heads[x.At]
-	if shared {
-		x.House += "\x00" + strconv.Itoa(head)
-	}
 	if x.Skip {
 		b.refuse(x.At, "", x.Mark)
 		if !x.Listed {
 			b.marked = append(b.marked, markedRow{x.At, a.listed(x)})
 		}
-		a.skip(x)
+		a.skip(x, at)
 		return
 	}
-	switch {
-	case shared && head == 0:
-		b.refuse(x.At, columnmap.ColHead, WhichHead)
-		return
-	case x.Ungrouped && !x.Listed && !b.options.Book:
-		b.refuse(x.At, columnmap.ColNumber, NoHousehold)
-		return
-	}
-	a.takeHealth(x)
 	if x.Listed {
+		a.takeHealth(x)
 		return
 	}
-	i := a.find(x)
-	g := &a.groups[i]
+
+	// The book may have the household whose head the file lacks.
+	bookMayTell := b.options.Book && (at.held == HeadNotListed || at.held == NoHousehold)
+	if at.held != "" && !bookMayTell {
+		b.refuse(x.At, heldColumn(at.held), at.held)
+		b.partial = b.partial || at.held != SamePerson
+		return
+	}
+
+	a.takeHealth(x)
+	g := a.groupOf(x, at)
 	if a.repeated(g, x) {
 		b.refuse(x.At, columnmap.ColName, SamePerson)
 		return
 	}
+	a.addMember(g, x)
+}
+
+// heldColumn returns the column that would settle a row that is held for the given reason.
+func heldColumn(why Reason) columnmap.Column {
+	switch why {
+	case WhichHead, HeadNotListed:
+		return columnmap.ColHead
+	case SamePerson:
+		return columnmap.ColName
+	}
+	return columnmap.ColNumber
+}
+
+// groupOf returns the household of the row x, which is placed at at. The result is valid until the next call.
+func (a *assembly) groupOf(x *columnmap.Person, at placement) *group {
+	isHead := x.Member.Relation == population.RelHead
+	i, headIsRead := a.ofHead[at.head]
+	switch {
+	case at.held != "":
+		i = a.unplacedGroup(x, at)
+	case isHead:
+		i = a.find(x)
+		a.ofHead[at.head] = i
+		if early := a.early[at.head]; early != nil {
+			a.groups[i].absorb(early)
+			delete(a.early, at.head)
+		}
+	case at.head == nil:
+		i = a.find(x)
+	case !headIsRead:
+		if a.early[at.head] == nil {
+			a.early[at.head] = new(group)
+		}
+		return a.early[at.head]
+	}
+
+	a.mixed = a.mixed || i != a.last && len(a.groups[i].Members) > 0
 	a.last = i
+	return &a.groups[i]
+}
+
+// unplacedGroup returns the index of the group for the rows of a hamlet that name one absent head, or none.
+// See Household.Unplaced.
+func (a *assembly) unplacedGroup(x *columnmap.Person, at placement) int {
+	key := place{a.key(x.Hamlet), nameKey(at.named)}
+	if i, ok := a.unplaced[key]; ok {
+		return i
+	}
+
+	h := Household{Type: x.Kind, Renumber: true, Unplaced: at.held, HeadName: a.texts.clone(at.named)}
+	a.groups = append(a.groups, group{Household: h, inBlock: x.InBlock, blockHamlet: x.BlockHamlet})
+	a.unplaced[key] = len(a.groups) - 1
+	return len(a.groups) - 1
+}
+
+// absorb adds the members of o to g, and what o knows about the household and g does not.
+func (g *group) absorb(o *group) {
+	g.Members = append(g.Members, o.Members...)
+	g.Lines = append(g.Lines, o.Lines...)
+	g.orders = append(g.orders, o.orders...)
+	g.Named = append(g.Named, o.Named...)
+	g.Lost = append(g.Lost, o.Lost...)
+
+	g.area = cmp.Or(g.area, o.area)
+	g.former = cmp.Or(g.former, o.former)
+	g.Address = cmp.Or(g.Address, o.Address)
+	if o.written && !g.written {
+		g.hamlet, g.written = o.hamlet, true
+	}
+	if o.Type == population.KindCollective {
+		g.Type = o.Type
+	}
+}
+
+// addMember adds the person of row x to g.
+func (a *assembly) addMember(g *group, x *columnmap.Person) {
 	m := x.Member
 	m.Name, m.Number, m.Insurance = a.texts.clone(m.Name), a.texts.clone(m.Number), a.texts.clone(m.Insurance)
 	a.dropDuplicateNumber(g, x.At, columnmap.ColID, &m.Number, m.Number, 0)
@@ -174,6 +264,9 @@ func (a *assembly) add(x *columnmap.Person) {
 	g.Lines = append(g.Lines, x.At)
 	g.orders = append(g.orders, x.Order)
 	g.head = g.head || m.Relation == population.RelHead
+	if !g.head && g.HeadName == "" && !isDitto(x.Head) {
+		g.HeadName = a.texts.clone(x.Head)
+	}
 	a.locate(g, x)
 	if n, ok := a.named(x); ok {
 		g.Named = append(g.Named, n)
@@ -203,23 +296,25 @@ func (a *assembly) locate(g *group, x *columnmap.Person) {
 	if x.Hamlet != "" && !g.written {
 		g.hamlet, g.written = a.texts.clone(x.Hamlet), true
 	}
-	if g.Address == "" {
+	if g.Address == "" && !isDitto(x.Address) {
 		g.Address = a.texts.clone(x.Address)
 	}
 }
 
 // skip handles a row that is not imported but may still start the household of the rows below it.
-func (a *assembly) skip(x *columnmap.Person) {
+func (a *assembly) skip(x *columnmap.Person, at placement) {
+	if x.Listed || at.held != "" {
+		return
+	}
+
 	head := x.Member.Relation == population.RelHead
-	if x.Listed {
-		return
-	}
 	headOfLast := head && x.House != "" && a.last >= 0 && a.isAt(a.last, x.House)
-	if headOfLast && a.groups[a.last].head { // the previous household has its head already
+	if headOfLast && a.groups[a.last].head && a.early[at.head] == nil { // the previous household has its head already
+		a.ofHead[at.head] = a.last
 		return
 	}
-	a.last = a.find(x)
-	g := &a.groups[a.last]
+
+	g := a.groupOf(x, at)
 	g.headGone = g.headGone || head
 	a.locate(g, x)
 }
@@ -239,20 +334,21 @@ func (a *assembly) takeHealth(x *columnmap.Person) {
 	}
 }
 
-// find returns the index of a row's household. A second head with the same household number
-// starts a new household.
+// find returns the index of the household with a row's number, or adds one. A second head with the same
+// number starts a new household, as does a head without a number.
 func (a *assembly) find(x *columnmap.Person) int {
 	head := x.Member.Relation == population.RelHead
 	if x.Same && a.last >= 0 && !head {
 		return a.last
 	}
 	hamlet := x.Hamlet
-	if hamlet == "" && !x.BlockHamlet && a.last >= 0 && (!x.InBlock || x.Area == a.groups[a.last].area) {
+	inOrder := a.last >= 0 && !a.heads.orderAt(x.At).isShuffled()
+	if hamlet == "" && !x.BlockHamlet && inOrder && (!x.InBlock || x.Area == a.groups[a.last].area) {
 		hamlet = a.groups[a.last].hamlet
 	}
 	at := place{a.key(hamlet), x.House}
-	again := false   // a household with this number has a head already
-	if a.last >= 0 { // the line above has the same number, and no hamlet of its own
+	again := false // a household with this number has a head already
+	if inOrder {   // the line above has the same number, and no hamlet of its own
 		if g := &a.groups[a.last]; !g.written && x.Hamlet != "" && !head && a.isAt(a.last, x.House) {
 			a.index[at] = append(a.index[at], int32(a.last))
 		}
@@ -268,13 +364,12 @@ func (a *assembly) find(x *columnmap.Person) int {
 			continue
 		}
 		if !head || !g.head || a.repeated(g, x) {
-			a.mixed = a.mixed || int(list[i]) != a.last
 			return int(list[i])
 		}
 		again = true
 		break
 	}
-	if a.fixNumberTypo(x, at) {
+	if inOrder && a.fixNumberTypo(x, at) {
 		return a.last
 	}
 	g := group{
@@ -286,7 +381,7 @@ func (a *assembly) find(x *columnmap.Person) int {
 		inBlock:     x.InBlock,
 		blockHamlet: x.BlockHamlet,
 	}
-	if again && !x.ByHead {
+	if again {
 		g.Lost = append(g.Lost, DroppedValue{Line: x.At, Column: columnmap.ColNumber, Written: a.texts.clone(x.House), Reason: NumberAgain})
 	}
 	g.hamlet = a.texts.clone(hamlet)
@@ -306,12 +401,12 @@ func unread(x *columnmap.Person) bool {
 // household gets the number of this row.
 func (a *assembly) fixNumberTypo(x *columnmap.Person, at place) bool {
 	mayBeHead := x.Member.Relation == 0 || x.Member.Relation == population.RelHead
-	if a.last < 0 || a.mixed || mayBeHead {
+	if a.mixed || mayBeHead {
 		return false
 	}
 	g := &a.groups[a.last]
 	otherArea := x.Area != 0 && g.area != 0 && x.Area != g.area
-	if a.key(g.hamlet) != at.hamlet || otherArea {
+	if a.key(g.hamlet) != at.hamlet || otherArea || !g.mayBeHeadedBy(x.Head) {
 		return false
 	}
 	if unread(x) {
@@ -326,6 +421,12 @@ func (a *assembly) fixNumberTypo(x *columnmap.Person, at place) bool {
 	at.house = a.texts.clone(x.House)
 	a.index[at] = append(a.index[at], int32(a.last))
 	return true
+}
+
+// mayBeHeadedBy reports whether name, which may be empty, does not contradict the head of g.
+func (g *group) mayBeHeadedBy(name string) bool {
+	head := slices.IndexFunc(g.Members, func(m population.Member) bool { return m.Relation == population.RelHead })
+	return isDitto(name) || head < 0 || mayMean(name, g.Members[head].Name)
 }
 
 func (a *assembly) isAt(group int, house string) bool {
@@ -374,15 +475,12 @@ func (a *assembly) joinStrays() {
 			if to.Number == g.Number {
 				column, written = columnmap.ColHamlet, g.hamlet
 			}
-			to.Lost = append(append(to.Lost, g.Lost...), DroppedValue{Line: g.Lines[0], Column: column, Written: written, Reason: JoinedAbove})
+			g.lose(column, written, JoinedAbove)
 			if len(to.Members) == 1 && len(g.Members) > 1 { // the head's row has the mistake
 				to.Number, to.Renumber = g.Number, g.Renumber
 				to.hamlet, to.area = g.hamlet, cmp.Or(g.area, to.area)
 			}
-			to.Members = append(to.Members, g.Members...)
-			to.Lines = append(to.Lines, g.Lines...)
-			to.orders = append(to.orders, g.orders...)
-			to.Named = append(to.Named, g.Named...)
+			to.absorb(&g)
 			continue
 		}
 		kept = append(kept, g)
@@ -395,6 +493,9 @@ func (a *assembly) joinStrays() {
 func (a *assembly) isStray(above, g *group, below []group) bool {
 	mayBeHead := g.Members[0].Relation == 0
 	if !above.head || mayBeHead || !slices.Contains(above.Lines, g.Lines[0]-1) {
+		return false
+	}
+	if g.Unplaced != "" || !above.mayBeHeadedBy(g.HeadName) || a.heads.orderAt(g.Lines[0]).isShuffled() {
 		return false
 	}
 	singleRow := len(g.Members) == 1 || len(above.Members) == 1
@@ -428,7 +529,7 @@ func (a *assembly) finish(g *group, firstHead, needsHead bool) {
 		smallsort.StableFunc(order, func(x, y int) int { return g.orders[x] - g.orders[y] })
 	}
 	head := slices.IndexFunc(order, func(i int) bool { return g.Members[i].Relation == population.RelHead })
-	if head < 0 && firstHead && !g.headGone {
+	if head < 0 && firstHead && !g.headGone && g.Unplaced == "" {
 		head = 0
 		g.Members[order[0]].Relation = population.RelHead
 		g.Lost = slices.DeleteFunc(g.Lost, func(l DroppedValue) bool { return l.Column == columnmap.ColRelation && l.Line == g.Lines[order[0]] })
@@ -440,7 +541,9 @@ func (a *assembly) finish(g *group, firstHead, needsHead bool) {
 		return
 	}
 	if head >= 0 {
+		g.HeadName = ""
 		g.deriveRelations(order[head])
+		g.findHeadsOwnChildren(order[head])
 	}
 	for i := range g.Members {
 		if g.Members[i].Relation == 0 {

@@ -20,8 +20,12 @@ type Household struct {
 	Lines    []int               // line of each member
 	Lost     []DroppedValue      // dropped values of the members
 	Named    []NamedRelatives    // relatives named in the members' rows
-	headGone bool                // the row of its head is left out
-	moved    bool                // moved to its hamlet's usual area
+	HeadName string              // the head whom the rows name, if she has no row
+	// Unplaced is the reason why the file does not show the rows' household, or "". They open no household, but
+	// may join the one that the known persons among them have in the register.
+	Unplaced Reason
+	headGone bool // the row of its head is left out
+	moved    bool // moved to its hamlet's usual area
 }
 
 // DroppedValue is a cell value that was not imported. A user can fill it in later.
@@ -56,6 +60,7 @@ type Book struct {
 	unattended      bool              // a command reads the file, so nobody can be asked
 	derived         bool              // the file has no column of relations, so it replaces only "Khác"
 	inferred        bool              // the members' marital status follows from their relations, so it only fills an empty one
+	partial         bool              // some rows are held, so a household may have more members than Households shows
 	marked          []markedRow       // the lines that are left out as gone
 	health          []healthRow       // by line
 	reserved        bool              // see reserveMemory

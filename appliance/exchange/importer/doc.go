@@ -2,7 +2,7 @@
 //
 //	tablereader.Read     decode the file
 //	columnmap.Analyze    identify the columns; collect questions
-//	Assemble             group the rows into households and areas
+//	Assemble             group the rows into households (heads.go) and areas
 //	Preview              match and plan; return the differences as items for the user to decide
 //	Run                  match and plan again, and write the accepted items as one operation
 //

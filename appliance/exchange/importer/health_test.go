@@ -303,7 +303,7 @@ func TestMarkedResidentIsReported(t *testing.T) {
 
 func TestNamedRelativesAreLinked(t *testing.T) {
 	s := newestStation(t)
-	file := bookWith("Họ tên mẹ;Họ tên vợ/chồng", "", "", "", "", "", ";Phạm Thị Thuỳ Linh") + "Làng Ốp;3;Siu Thoan;Cháu;Nam;14/4/2010;;Kpă H'Bia\n"
+	file := bookWith("Họ tên mẹ;Họ tên vợ/chồng;Năm sinh mẹ", "", "", "", "", "", ";Phạm Thị Thuỳ Linh") + "Làng Ốp;3;Siu Thoan;Cháu;Nam;14/4/2010;;Kpă H'Bia;;1983\n"
 	r := s.run(s.assemble(file), s.options())
 	if got := s.export(); !strings.Contains(got, "Đang kết hôn,,,,Đỗ Văn Dũng") || !strings.Contains(got, "14/04/2010,,,,,,,Kpă H'Bia") {
 		t.Errorf("got\n%s", got)

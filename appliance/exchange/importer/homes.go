@@ -70,6 +70,23 @@ func (o overlapping) matches() bool {
 // matchesInPlace reports whether o is the file's household, given that both have one area and number.
 func (o overlapping) matchesInPlace() bool { return o.sameHead || 2*o.shared > min(o.listed, o.size) }
 
+// isPartOf reports whether o is the file's household although one of the two lacks most members, because their rows
+// are held or were held in an earlier import. The head and the area a must agree.
+func (r *run) isPartOf(o overlapping, a area) bool {
+	bookHasPart := o.shared == o.size
+	fileHasPart := o.shared == o.listed && r.book.partial
+	return o.sameHead && slices.Contains(a.same, o.Area) && (bookHasPart || fileHasPart)
+}
+
+// mayBeHeadOf reports whether name, which may be empty, does not contradict the head of h.
+func mayBeHeadOf(v *register.View, h *population.Household, name string) bool {
+	if name == "" || h == nil {
+		return true
+	}
+	head := v.Person(h.Head)
+	return head == nil || mayMean(name, head.Name)
+}
+
 // findHomes gives each household of the register to at most one of the file, and joins into units the
 // households between which persons may move.
 func (r *run) findHomes(v *register.View, d *rowmatch.Directory) {
@@ -85,6 +102,9 @@ func (r *run) findHomes(v *register.View, d *rowmatch.Directory) {
 			return !h.Renumber && o.Number == h.Number && slices.Contains(a.same, o.Area)
 		}
 		list := r.overlaps(d, i)
+		if h.Unplaced != "" {
+			list = slices.DeleteFunc(list, func(o overlapping) bool { return !mayBeHeadOf(v, v.Household(o.ID), h.HeadName) })
+		}
 		for _, o := range list {
 			if placed := at(o.Household); o.matches() || placed && o.matchesInPlace() {
 				// From the highest bit: an open household, the same head, the same number, shared and current members.
@@ -95,12 +115,14 @@ func (r *run) findHomes(v *register.View, d *rowmatch.Directory) {
 					}
 				}
 				bids = append(bids, bid{i, o.Household, rank})
+			} else if r.isPartOf(o, a) {
+				bids = append(bids, bid{i, o.Household, 0})
 			}
 		}
 		// Rows without a head are new members of the household that has their number.
 		headless := h.Members[0].Relation != population.RelHead && !h.headGone
 		if len(list) == 0 && headless && !h.Renumber && a.known() {
-			if have := numberedHousehold(v, a.id, r.book.Areas[h.Area].Number, h.Number); have != nil {
+			if have := numberedHousehold(v, a.id, r.book.Areas[h.Area].Number, h.Number); have != nil && mayBeHeadOf(v, have, h.HeadName) {
 				bids = append(bids, bid{i, &rowmatch.Household{ID: have.ID, Area: a.id, Number: have.Number}, 0})
 			}
 		}

@@ -303,6 +303,13 @@ func addedBy(e population.Entry) []population.Member {
 // findLinks finds the relatives that the rows of known persons name, present or not.
 func (r *run) findLinks(v *register.View) {
 	r.links = make(map[int]link)
+	spouses := make(namedSpouses)
+	for i := 0; i < len(r.book.Households) && !r.empty; i++ {
+		for k, row := range r.rowsOf(i) {
+			spouses.add(row.person, r.book.Households[i].named(k))
+		}
+	}
+
 	wed := make(map[population.ID]bool)
 	for i := 0; i < len(r.book.Households) && !r.empty; i++ {
 		h := &r.book.Households[i]
@@ -312,7 +319,7 @@ func (r *run) findLinks(v *register.View) {
 				if row.state == rowGone { // she may not return, so she must not take a resident's spouse
 					taken = map[population.ID]bool{row.person: true}
 				}
-				if l := findLink(v, v.Person(row.person), n, taken); l != (link{}) {
+				if l := findLink(v, v.Person(row.person), n, spouses, taken); l != (link{}) {
 					r.links[n.Line] = l
 				}
 			}

@@ -115,14 +115,24 @@ func (h *Household) family(ids []population.ID, infer bool) []population.Member 
 // A link holds the mother and the spouse whom a row names and whom the register does not link yet.
 type link struct{ mother, spouse population.ID }
 
+// namedSpouses holds the name that each person's row gives for her spouse.
+type namedSpouses map[population.ID]string
+
+func (s namedSpouses) add(person population.ID, n NamedRelatives) {
+	if n.Kin != nil && n.Kin.Spouse.Name != "" {
+		s[person] = n.Kin.Spouse.Name
+	}
+}
+
 // findLink searches the register for the relatives that n names for p. wed holds the persons who
 // already got a spouse.
-func findLink(v *register.View, p *population.Person, n NamedRelatives, wed map[population.ID]bool) (l link) {
+func findLink(v *register.View, p *population.Person, n NamedRelatives, spouses namedSpouses, wed map[population.ID]bool) (l link) {
 	if p.Mother == 0 && n.Kin.Mother != (columnmap.Relative{}) && !setByHand(v, p.ID, population.FieldMother) {
 		l.mother = kin.FindMother(v, p, n.told())
 	}
 	if p.Spouse == 0 && n.Kin.Spouse != (columnmap.Relative{}) && !wed[p.ID] && !setByHand(v, p.ID, population.FieldSpouse) {
-		if id := kin.FindSpouse(v, p, n.told()); id != 0 && !wed[id] && v.Person(id).Active() {
+		namesBack := func(o *population.Person) bool { return sameName(spouses[o.ID], p.Name) }
+		if id := kin.FindSpouse(v, p, n.told(), namesBack); id != 0 && !wed[id] && v.Person(id).Active() {
 			l.spouse, wed[p.ID], wed[id] = id, true, true
 		}
 	}
@@ -153,13 +163,18 @@ type addedRow struct {
 // linkAdded links the added persons to the mothers and spouses that their rows name in other households.
 func (r *run) linkAdded(ctx context.Context) error {
 	slices.SortFunc(r.added, func(a, b addedRow) int { return a.Line - b.Line })
+	spouses := make(namedSpouses)
+	for _, n := range r.added {
+		spouses.add(n.person, n.NamedRelatives)
+	}
+
 	var steps []*step
 	err := r.o.Store.View(ctx, func(v *register.View) error {
 		wed := make(map[population.ID]bool)
 		for _, n := range r.added {
 			if p := v.Person(n.person); p != nil && p.Active() && n.Kin != nil {
 				date := later(r.book.options.Date, p.Stays[len(p.Stays)-1].From)
-				steps = append(steps, findLink(v, p, n.NamedRelatives, wed).steps(n.Line, p.ID, date, func(columnmap.Column, population.ID) {})...)
+				steps = append(steps, findLink(v, p, n.NamedRelatives, spouses, wed).steps(n.Line, p.ID, date, func(columnmap.Column, population.ID) {})...)
 			}
 		}
 		return v.Err()

@@ -107,7 +107,7 @@ func TestHouseholdNeedsEvidence(t *testing.T) {
 	const old, young = "Lê Văn An;Lê Văn An;1950;Số 1\n", "Lê Văn An;Lê Văn An;1980;Số 2\n"
 	const ai, mai = "Lê Văn An;Hồ Thị Ái;1982;Số 2\n", "Lê Văn An;Vũ Thị Mai;1952;\n"
 	for _, tt := range []struct{ name, file, want string }{
-		{"sorted by name", header + ai + old + young + mai, "[5 3][4]6 head which_head"},
+		{"sorted by name", header + ai + old + young + mai, "[4][5 3]6 head which_head"},
 		{"sorted by household", header + old + mai + young + ai, "[3 4][5 6]"},
 		{"no households", "Thôn Đông\nHọ và tên;Năm sinh;Giới tính\nLê Văn An;1950;Nam\nVũ Thị Mai;1952;Nữ\n", "3 number no_household4 number no_household"},
 	} {

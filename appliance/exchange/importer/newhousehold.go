@@ -27,6 +27,11 @@ func (u *unit) founder(m *member) bool {
 func (u *unit) planNewHousehold(f *family) {
 	founders := slices.DeleteFunc(slices.Clone(f.members), func(m *member) bool { return !u.founder(m) })
 	movers := slices.DeleteFunc(slices.Clone(f.members), func(m *member) bool { return m.state != rowKnown })
+	if f.Unplaced != "" {
+		f.blocked = Refusal{Column: heldColumn(f.Unplaced), Reason: f.Unplaced}
+		return
+	}
+
 	f.blocked = Refusal{Reason: Waiting}
 	head := f.head()
 	if head != nil && head.returns() && u.planReopening(f, head) {

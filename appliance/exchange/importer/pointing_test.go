@@ -110,6 +110,9 @@ func TestOfficesHouseholdLayouts(t *testing.T) {
 			}
 			rows := htmlRow(strings.Split(c.headings, "|")...) + familyRows(strings.Fields(c.columns), c.banner)
 			loadFamilies(t, &importer.MappingStore{Dir: t.TempDir(), Key: mappingKey}, rows, said)
+			if c.banner == "" { // a spreadsheet cannot sort rows between banners
+				readReordered(t, htmlRow(strings.Split(c.headings, "|")...), strings.Fields(c.columns), said)
+			}
 		})
 	}
 }

@@ -26,6 +26,9 @@ const (
 	NoHead        Reason = "no_head"
 	NoHousehold   Reason = "no_household"
 	WhichHead     Reason = "which_head"
+	HeadNotListed Reason = "head_not_listed"
+	Contradicts   Reason = "contradicts_household"
+	OutOfOrder    Reason = "out_of_order"
 	NumberAgain   Reason = "number_again"
 	NumberTaken   Reason = "number_taken"
 	NumberHeld    Reason = "number_held" // the holder's own change of number is not accepted

@@ -5,6 +5,7 @@ import (
 
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/kin"
 )
 
 // deriveRelations gives the members whose rows state no relation the one that follows from the parents and
@@ -22,6 +23,20 @@ func (h *Household) deriveRelations(head int) {
 		}
 		if h.Members[i].Relation = t.relation(i, head); h.Members[i].Relation != 0 {
 			h.Lost = slices.Delete(h.Lost, missing, missing+1)
+		}
+	}
+}
+
+// findHeadsOwnChildren gives the relation of a child to a member who is listed as the child of one spouse, if that
+// spouse is the head: "Con riêng của vợ" where the wife is the head. head is an index in h.Members.
+func (h *Household) findHeadsOwnChildren(head int) {
+	for _, n := range h.Named {
+		parent := kin.SoleParent(n.Relation)
+		if parent == population.SexUnknown || parent != h.Members[head].Sex {
+			continue
+		}
+		if m := &h.Members[slices.Index(h.Lines, n.Line)]; m.Relation == population.RelOther {
+			m.Relation = population.RelChild
 		}
 	}
 }

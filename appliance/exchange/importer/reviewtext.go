@@ -95,6 +95,8 @@ func (c *Cause) Remedy(lang string) string {
 	case NoHead, columnmap.NoRelation:
 		return bilingual("Hãy xem cột quan hệ với chủ hộ và cột hộ số có được hiểu đúng không. Mỗi hộ cần một dòng Chủ hộ.",
 			"Check how the columns of relations and household numbers are read. Each household needs a head.").In(lang)
+	case NoHousehold, WhichHead, HeadNotListed, Contradicts, OutOfOrder:
+		return bilingual("Nên sửa tệp trước khi nhập, để các hộ vào sổ đủ người.", "Correct the file before importing it, so that the households are complete.").In(lang)
 	case columnmap.NoName, columnmap.BadName:
 		return bilingual("Hãy xem cột họ và tên có được hiểu đúng không, hoặc sửa tên trong tệp.",
 			"Check which column is read as the name, or correct the names in the file.").In(lang)

@@ -158,7 +158,8 @@ func findMember(members []population.Member, r Relative, fits func(population.Me
 	} {
 		var found []population.ID
 		for _, m := range members {
-			if same(m) && fits(m) && (r.Born.Year == 0 || m.Born.Year == 0 || max(r.Born.Year, m.Born.Year)-min(r.Born.Year, m.Born.Year) <= 1) {
+			otherNumber := len(r.Number) == len(m.Number) && r.Number != m.Number // an old card's number is shorter
+			if same(m) && fits(m) && !otherNumber && (r.Born.Year == 0 || m.Born.Year == 0 || max(r.Born.Year, m.Born.Year)-min(r.Born.Year, m.Born.Year) <= 1) {
 				found = append(found, m.ID)
 			}
 		}
@@ -200,8 +201,8 @@ type Directory interface {
 }
 
 // FindMother searches the whole register for the mother named in an imported row, and returns 0 unless
-// the match is certain. Names repeat within a commune, so a name alone is accepted only in the child's
-// own area.
+// the match is certain. Besides the evidence that isCertainRelative accepts, it suffices that her husband
+// has the name of the row's father.
 func FindMother(d Directory, child *population.Person, t StatedRelatives) population.ID {
 	return find(d, child, population.FieldMother, t.Mother, func(mother *population.Person) bool {
 		husband := mother.Spouse
@@ -213,9 +214,10 @@ func FindMother(d Directory, child *population.Person, t StatedRelatives) popula
 	})
 }
 
-// FindSpouse is like [FindMother] for the husband or wife named in an imported row.
-func FindSpouse(d Directory, p *population.Person, t StatedRelatives) population.ID {
-	id := find(d, p, population.FieldSpouse, t.Spouse, func(*population.Person) bool { return false })
+// FindSpouse is like [FindMother] for the husband or wife named in an imported row. namesBack reports whether
+// a candidate's own row names p as her spouse, which suffices.
+func FindSpouse(d Directory, p *population.Person, t StatedRelatives, namesBack func(*population.Person) bool) population.ID {
+	id := find(d, p, population.FieldSpouse, t.Spouse, namesBack)
 	if other := d.Person(id); other == nil || other.Spouse != 0 && other.Spouse != p.ID {
 		return 0
 	} else if inferred := Spouse(d, other).Other; inferred != 0 && inferred != p.ID {
@@ -224,8 +226,8 @@ func FindSpouse(d Directory, p *population.Person, t StatedRelatives) population
 	return id
 }
 
-// find returns the person of the register who is p's relative r, or 0. A name alone is not enough: the number,
-// the year of birth or the area must agree too, or confirms must return true.
+// find returns the person of the register who is p's relative r, or 0. A name alone is not enough:
+// isCertainRelative or confirms must return true.
 func find(d Directory, p *population.Person, field population.Field, r Relative, confirms func(*population.Person) bool) population.ID {
 	var ids []population.ID
 	if r.Number != "" {
@@ -233,12 +235,6 @@ func find(d Directory, p *population.Person, field population.Field, r Relative,
 	}
 	if len(ids) == 0 && r.Name != "" {
 		ids = population.PersonsNamed(d, r.Name)
-	}
-	area := func(p *population.Person) population.ID {
-		if h := d.Household(p.Household()); h != nil {
-			return h.Area
-		}
-		return 0
 	}
 	var candidates []population.Member
 	for _, id := range ids {
@@ -249,12 +245,34 @@ func find(d Directory, p *population.Person, field population.Field, r Relative,
 		if field == population.FieldMother && o.Marital == population.NeverMarried && r.Number == "" {
 			continue
 		}
-		sameNumber := r.Number != "" && o.Number == r.Number
-		sameYear := r.Born.Year != 0 && o.Born.Year == r.Born.Year
-		if sameNumber || sameYear || area(o) == area(p) || confirms(o) {
+		if isCertainRelative(d, p, r, o) || confirms(o) {
 			candidates = append(candidates, population.Member{ID: id, Facts: o.Facts})
 		}
 	}
 	m := population.Member{ID: p.ID, Facts: p.Facts}
 	return findMember(candidates, r, func(o population.Member) bool { return mayBe(field, m, o) })
+}
+
+// isCertainRelative reports whether more than the name shows that o is the relative r of p. A commune may have six
+// women called Nguyễn Thị Lan, and the one whom a row means may live elsewhere, so neither a shared area nor
+// a shared year of birth is enough by itself.
+func isCertainRelative(d Directory, p *population.Person, r Relative, o *population.Person) bool {
+	if r.Number != "" && o.Number == r.Number {
+		return true
+	}
+
+	isNewYear := r.Born.Month == 1 && r.Born.Day == 1 // lists write it for an unknown day
+	if r.Born.Exact() && !isNewYear && o.Born == r.Born {
+		return true
+	}
+
+	for _, stay := range p.Stays {
+		if slices.ContainsFunc(o.Stays, func(s population.Stay) bool { return s.Household == stay.Household }) {
+			return true
+		}
+	}
+
+	home, other := d.Household(p.Household()), d.Household(o.Household())
+	sameArea := home != nil && other != nil && home.Area == other.Area
+	return sameArea && r.Born.Year != 0 && o.Born.Year == r.Born.Year
 }

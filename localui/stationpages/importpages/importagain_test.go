@@ -51,3 +51,11 @@ func TestConfirmationIsAttributedToImport(t *testing.T) {
 		t.Error("the confirmation of the method is not attributed to the import")
 	}
 }
+
+func TestPreviewNamesHeldRowsAndOneWordNames(t *testing.T) {
+	b := pagetest.New(t, pagetest.WithLists).WithUsers().Login("nam")
+	b.UploadList("/nhap", "so.csv", "Thôn;Họ và tên;Quan hệ;Tên chủ hộ;Ngày sinh\n"+
+		"Làng Kép;Blơ;Chủ hộ;;22/05/1974\nLàng Kép;Hnhach;Vợ;Blơ;13/07/1976\nLàng Kép;Thoan;Con;Khăm;14/04/2010\n").Is(200)
+	b.WaitForTask(b.Post("/nhap/cot", url.Values{"hoi.number-in-order": {"yes"}})).
+		MustContain("3 trong 3 tên chỉ có một chữ", "Thoan", "chủ hộ mà dòng này ghi không có dòng riêng")
+}

@@ -240,6 +240,9 @@ func (r *reading) addPersons(w localui.Localizer, b *readingView) {
 	for _, x := range p.Warnings {
 		b.Warnings = append(b.Warnings, x.Text(w.Lang))
 	}
+	if text := p.NameWarning(w.Lang); text != "" {
+		b.Warnings = append(b.Warnings, text)
+	}
 	for _, a := range p.Aside {
 		if a.Doubtful() {
 			b.Suspect++

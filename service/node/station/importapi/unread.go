@@ -20,7 +20,8 @@ type unread struct {
 	Blocks   []blockLine    `json:"blocks,omitempty"`
 	Losses   []lossLine     `json:"losses,omitempty"`
 
-	TitleDate string `json:"title_date,omitempty"` // the date that the title of the file states
+	NameWarning string `json:"name_warning,omitempty"` // set if most names have one word
+	TitleDate   string `json:"title_date,omitempty"`   // the date that the title of the file states
 }
 
 type asideLine struct {
@@ -31,7 +32,7 @@ type asideLine struct {
 }
 
 func unreadOf(p *columnmap.Plan, lang string) unread {
-	u := unread{Defaults: questionLines(p.Defaults, lang), TitleDate: p.TitleDate.String()}
+	u := unread{Defaults: questionLines(p.Defaults, lang), NameWarning: p.NameWarning(lang), TitleDate: p.TitleDate.String()}
 	u.Blocks, u.Losses = blockLines(p), lossLines(p, lang)
 	places := p.Locator()
 	for _, a := range p.Aside {
@@ -92,6 +93,13 @@ func (u unread) show(w io.Writer, in Language, preview bool) {
 		if q.ID == columnmap.AskTemporary {
 			fmt.Fprintln(w, in.sprintf("  the page /tam-tru lists them for the officer", "  trang /tam-tru liệt kê những người này để xác định"))
 		}
+	}
+}
+
+// WarnOfNames prints a warning if most names have one word.
+func (u unread) WarnOfNames(w io.Writer, in Language) {
+	if u.NameWarning != "" {
+		fmt.Fprintln(w, in.sprintf("warning: %s", "lưu ý: %s", u.NameWarning))
 	}
 }
 
