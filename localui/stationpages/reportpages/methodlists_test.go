@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"strings"
 	"testing"
 
 	"tramxa/appliance/population"
@@ -59,7 +60,9 @@ func TestUnlistedAreasAreNamedUntilConfirmed(t *testing.T) {
 	}
 	post("xac-nhan", areas...).Is(http.StatusOK).MustContain("Đã lưu", "Không có người vợ nào chưa rõ")
 	b.Get("/").MustContain(`<li class="done" id="buoc-health">`)
-	b.Get("/thang?ky=2027-Q1").MustNotContain("trong đó chưa rõ")
+	if strings.Contains(b.Get("/thang?ky=2027-Q1").Body, "trong đó chưa rõ") {
+		t.Error("got unknown wives after the confirmation, want none")
+	}
 
 	post("rut-lai", 20).Is(http.StatusOK)
 	b.Get("/").MustContain("địa bàn 20 (Thôn 7): 1 người vợ chưa rõ")
@@ -71,12 +74,14 @@ func TestMonthsWithoutSlipsAreNamedAtSigning(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
 	w.AddFamily()
 	b := w.Login("nam")
-	b.Get("/thang/khoa?ky=2027-01").MustContain("Tháng 01/2027 chưa có phiếu thu tin nào")
+	b.Get("/thang/khoa?ky=2027-01").MustContain("1 địa bàn chưa có phiếu thu tin")
 	b.SignReport("2027-01").Is(http.StatusOK)
 
 	b.Post(w.SlipURL(), pagetest.SlipRow("3", "a", "ho", "12", "nguoi", "3", "date", "6")).Is(http.StatusOK)
 	b.ApproveSlip(w.SlipURL())
-	b.Get("/thang/khoa?ky=2027-02").MustNotContain("chưa có phiếu")
+	if strings.Contains(b.Get("/thang/khoa?ky=2027-02").Body, "chưa có phiếu") {
+		t.Error("got a warning about February's slips, want none")
+	}
 
 	b.Get("/thang/khoa?ky=2027-Q1").MustContain("Tháng 01, 03/2027 chưa có phiếu thu tin nào")
 }

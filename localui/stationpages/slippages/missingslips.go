@@ -61,9 +61,6 @@ func (s *Pages) MissingSlipTodos(v *localui.Visit, book *register.View, m report
 	if err != nil {
 		return nil, err
 	}
-	if !n.begun {
-		return []pagekit.Todo{noSlipTodo(v, m.To)}, nil
-	}
 
 	href := pagekit.SlipPath + "?ky=" + m.To.String()
 	if n.typing > 0 {
@@ -91,11 +88,11 @@ func (s *Pages) monthsWithoutSlips(v *localui.Visit, book *register.View, m repo
 	if len(months) == 0 {
 		return nil, nil
 	}
-	return []pagekit.Todo{noSlipTodo(v, months...)}, nil
+	return []pagekit.Todo{noSlipTodo(v, months)}, nil
 }
 
 // noSlipTodo returns the warning about months of one year that have no slip, such as "10, 12/2026".
-func noSlipTodo(v *localui.Visit, months ...population.Period) pagekit.Todo {
+func noSlipTodo(v *localui.Visit, months []population.Period) pagekit.Todo {
 	var names []string
 	for _, month := range months[:len(months)-1] {
 		names = append(names, fmt.Sprintf("%02d", month.Month()))
