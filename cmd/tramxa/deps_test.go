@@ -306,17 +306,18 @@ func TestNodeFoldersAreGroups(t *testing.T) {
 func TestPackageSizes(t *testing.T) {
 	t.Parallel()
 	for _, p := range listPackages(t) {
-		limit := 8000
+		limit := 7000
 		if p.ImportPath == "tramxa/service/node/station" { // it only assembles
-			limit = 3500
+			limit = 3000
 		}
 		if got := countSourceLines(t, p.Dir); got > limit {
-			t.Errorf("%s: got %d lines without tests, want at most %d; move one of its jobs to another package", p.ImportPath, got, limit)
+			t.Errorf("%s: got %d lines of code without tests, want at most %d; move one of its jobs to another package", p.ImportPath, got, limit)
 		}
 	}
 }
 
 // countSourceLines returns the number of lines in the Go files of dir, for all platforms and without tests.
+// Blank lines and comments do not count, so that the limit does not punish explaining.
 func countSourceLines(t *testing.T, dir string) (lines int) {
 	files, err := os.ReadDir(dir)
 	noError(t, err)
@@ -324,7 +325,11 @@ func countSourceLines(t *testing.T, dir string) (lines int) {
 		if strings.HasSuffix(f.Name(), ".go") && !strings.HasSuffix(f.Name(), "_test.go") {
 			b, err := os.ReadFile(filepath.Join(dir, f.Name()))
 			noError(t, err)
-			lines += bytes.Count(b, []byte("\n"))
+			for line := range bytes.Lines(b) {
+				if line = bytes.TrimSpace(line); len(line) > 0 && !bytes.HasPrefix(line, []byte("//")) {
+					lines++
+				}
+			}
 		}
 	}
 	return lines
