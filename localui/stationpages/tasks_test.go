@@ -103,6 +103,7 @@ func TestStepsOfAMonth(t *testing.T) {
 func TestSlipDoesNotFinishTheHealthStep(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists, pagetest.WithSlips).WithUsers()
 	w.OpenHousehold(1, pagetest.Resident("Lê Văn An", population.RelHead, population.Male, 1990), pagetest.Resident("Võ Thị Lan", population.RelSpouse, population.Female, 1992))
+	w.AddFamily()
 	b, at := w.Login("nam"), w.SlipURL()
 	b.Post(at, pagetest.SlipRow("7", "a", "ho", "1", "nguoi", "2", "method", "1", "date", "6", "du", "1")).Is(http.StatusOK)
 	b.ApproveSlip(at).MustContain("Đã duyệt")
@@ -121,7 +122,8 @@ func TestIncompleteBookWarnsBeforeSigning(t *testing.T) {
 			return st
 		}
 	}).WithUsers()
-	w.AddFamily()
+	wife := w.AddFamily()[2]
+	w.RecordConfirmed(population.ContraceptionStarted{Person: wife, Method: 1, How: 3, Date: pagetest.Day(2027, 1, 1)})
 	b := w.Login("nam")
 	const signing, behind, refused = "/thang/khoa?ky=2027-01", `"/trang-thai">⚠ Sổ thiếu bản ghi`, `"/trang-thai">⚠ Sổ có thể còn thiếu`
 	stopped := func(why string) stationstatus.Status {

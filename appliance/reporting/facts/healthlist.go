@@ -193,7 +193,7 @@ func (l *HealthList) SameAreas(o *HealthList) bool {
 // An UnlistedArea is an area whose list of methods the register lacks.
 type UnlistedArea struct {
 	ID    population.ID // 0 stands for the households without an area
-	Wives int           // aged 15 to 49, whose method is unknown
+	Wives int           // whose method is unknown; see mayBeWife
 }
 
 // UnlistedAreas returns the areas that have wives with an unknown method at the end of a month.
@@ -207,7 +207,7 @@ func (f *Facts) UnlistedAreas(month population.Period) []UnlistedArea {
 	for run := range f.Residents.At(month) {
 		for i := range run {
 			r := &run[i]
-			if r.Marital == population.Married && mayBeWife(&r.Traits, month) && l.Unknown(r.Person, &r.Traits, month, Open) != 0 {
+			if mayBeWife(&r.Traits, month) && l.Unknown(r.Person, &r.Traits, month, Open) != 0 {
 				wives[l.entrants[r.Person].area]++
 			}
 		}

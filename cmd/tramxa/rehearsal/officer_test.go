@@ -285,6 +285,20 @@ func (w *fixture) setOpeningDate(day time.Time) {
 	w.Open("/mo-so").Save("/mo-so", "ngay", day.Format("02/01/2006"))
 }
 
+// confirmMethodLists confirms that the imported list was complete, in the small areas where few wives use a method.
+func (w *fixture) confirmMethodLists() {
+	w.t.Helper()
+	for {
+		buttons := findAll(w.Open("/khhgd").Page, tag("button"), attr("value", "xac-nhan"))
+		if len(buttons) == 0 {
+			return
+		}
+		form := buttons[0].Parent.Parent
+		area := get(findAll(form, attr("name", "dia-ban"))[0], "value")
+		w.Submit(form, "viec", "xac-nhan", "dia-ban", area).Expect("Đã lưu")
+	}
+}
+
 // recordBirth enters on the form a birth that no slip reports.
 func (w *fixture) recordBirth(row families.Row) {
 	w.t.Helper()

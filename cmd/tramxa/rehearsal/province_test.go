@@ -131,6 +131,7 @@ func (p *province) join(t *testing.T, b *families.Book) {
 	if len(w.incomplete) > 0 {
 		t.Fatalf("%s: the imports have left something out: %q", b.Title(), w.incomplete)
 	}
+	w.confirmMethodLists()
 	for _, person := range twice {
 		w.mergeDuplicate(person)
 	}

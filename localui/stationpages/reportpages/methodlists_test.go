@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/synthetic/appliancetest"
@@ -83,5 +84,8 @@ func TestMonthsWithoutSlipsAreNamedAtSigning(t *testing.T) {
 		t.Error("got a warning about February's slips, want none")
 	}
 
+	b.SignReport("2027-02").Is(http.StatusOK)
+	w.ClockOffset.Store(int64(20 * 24 * time.Hour))
+	b.SignReport("2027-03").Is(http.StatusOK)
 	b.Get("/thang/khoa?ky=2027-Q1").MustContain("Tháng 01, 03/2027 chưa có phiếu thu tin nào")
 }

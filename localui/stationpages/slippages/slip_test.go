@@ -3,7 +3,6 @@ package slippages_test
 import (
 	"net/url"
 	"regexp"
-	"strings"
 	"testing"
 
 	"tramxa/appliance/population"
@@ -17,9 +16,7 @@ func TestSigningWarnsOfMissingSlips(t *testing.T) {
 	w.AddFamily()
 	w.MustRecord(2, population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn 2", Date: pagetest.Day(2027, 1, 1)})
 	b, at := w.Login("nam"), w.SlipURL()
-	if page := b.Get("/thang/khoa?ky=2027-02").Is(200); strings.Contains(page.Body, "phiếu thu tin") {
-		t.Error("a commune without slips is asked for them")
-	}
+	b.Get("/thang/khoa?ky=2027-02").Is(200).MustContain("2 địa bàn chưa có phiếu thu tin")
 	b.Post(at, pagetest.SlipRow("3", "a", "ho", "12", "nguoi", "1", "date", "6")).Is(200)
 	b.Get("/thang/khoa?ky=2027-02").Is(200).MustContain("1 phiếu thu tin gõ dở", "1 địa bàn chưa có phiếu thu tin")
 }
