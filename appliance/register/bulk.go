@@ -22,16 +22,33 @@ func (s *Slot) Get(create func() any) any {
 	return s.cache
 }
 
-// UseSlot makes Slot return s.
+// UseSlot makes v share s with the other views of the same rows.
 func (v *View) UseSlot(s *Slot) { v.book.slot = s }
 
-// Slot returns the slot set by UseSlot, or else one of v's own. It returns nil for the view of a Tx,
+// slot returns the slot set by UseSlot, or else one of v's own. It returns nil for the view of a Tx,
 // whose records may be rolled back.
-func (v *View) Slot() *Slot {
+func (v *View) slot() *Slot {
 	if v.book.slot == nil && v.book.inForce == 0 {
 		v.book.slot = new(Slot)
 	}
 	return v.book.slot
+}
+
+// Derived returns the cache that v shares with the other views of the same rows. If there is none yet, it first
+// stores the result of create. For the view of a Tx it returns nil, unless SetDerived was called.
+func (v *View) Derived(create func() any) any {
+	s := v.slot()
+	if s == nil {
+		return nil
+	}
+	return s.Get(create)
+}
+
+// SetDerived gives v a cache of its own, which Derived then returns.
+func (v *View) SetDerived(cache any) {
+	s := new(Slot)
+	s.Get(func() any { return cache })
+	v.UseSlot(s)
 }
 
 // BeginBulk prepares v for reading many persons and their relatives, until EndBulk. No record may be

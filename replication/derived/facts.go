@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/lib/badblocks"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/facts"
@@ -77,15 +76,17 @@ func factsFile(s journal.Station) string { return fmt.Sprint(uint32(s), factsSuf
 // Attach makes facts.Of(r) use f, and lets r share its indexes with other views. r is a register in v. It suits
 // fsm.Options.OnRegister.
 func (f *Facts) Attach(v *fsm.View, r *register.View) {
+	now := r.Stamp() // before the source is attached, so that the kept stamp does not hold v in memory
 	facts.Attach(r, source{f, v})
 	fold, err := v.FoldVersion()
-	if err != nil || r.NewestSeq() == 0 {
+	if err != nil || now.Seq == 0 {
 		return
 	}
-	b, version := f.book(r.Station()), indexVersion{fold, r.Level(), badblocks.Count()}
+
+	b := f.book(r.Station())
 	x := b.indexes.Load()
-	if x == nil || x.version != version {
-		x = &indexes{version: version}
+	if x == nil || !x.isValid(fold, now) {
+		x = &indexes{fold: fold, stamp: now}
 		b.indexes.Store(x)
 	}
 	r.UseDuplicateCache(&x.cache)
@@ -93,15 +94,15 @@ func (f *Facts) Attach(v *fsm.View, r *register.View) {
 
 // indexes holds what each view of a register would otherwise find by scanning all its entries.
 type indexes struct {
-	version indexVersion
-	cache   register.DuplicateCache
+	fold  uint32
+	stamp register.Stamp // of the first view that used them
+	cache register.DuplicateCache
 }
 
-// An indexVersion changes when a register may read differently without a new record.
-type indexVersion struct {
-	fold      uint32
-	level     uint8
-	badBlocks uint64
+// isValid reports whether nothing but new records, which the cache follows by itself, has changed the register.
+// A hub's views share no copy of the rows that a stamp could name, so the fold version stands for it.
+func (x *indexes) isValid(fold uint32, now register.Stamp) bool {
+	return x.fold == fold && x.stamp.Level == now.Level && x.stamp.CheckBlocks() == nil
 }
 
 // source is the facts.Source of the registers in one view of the state.

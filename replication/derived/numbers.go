@@ -9,7 +9,6 @@ import (
 	"sync"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/lib/badblocks"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/replication/fsm"
@@ -122,7 +121,7 @@ func (x *Numbers) entriesAt(v *fsm.View, s fsm.StationRow) ([]numberEntry, error
 		return true
 	}
 	book := v.Register(s.Station)
-	bad := badblocks.Count()
+	before := book.Stamp()
 	since := uint64(b.mark.Seq)
 	chain, err := v.HashAt(s.Station, s.Epoch, journal.LaneRegister, b.mark.Seq)
 	sameHistory := err == nil && chain == b.mark.Hash && b.fold == fold
@@ -138,7 +137,7 @@ func (x *Numbers) entriesAt(v *fsm.View, s fsm.StationRow) ([]numberEntry, error
 			}
 			return true
 		})
-		if len(changed) == 0 && err == nil && badblocks.Count() == bad { // as after a round's answers
+		if len(changed) == 0 && err == nil && before.CheckBlocks() == nil { // as after a round's answers
 			b.mark = mark
 			return b.entries, nil
 		}
@@ -150,7 +149,7 @@ func (x *Numbers) entriesAt(v *fsm.View, s fsm.StationRow) ([]numberEntry, error
 	if err = cmp.Or(err, book.Err()); err != nil {
 		return nil, err
 	}
-	if badblocks.Count() != bad {
+	if before.CheckBlocks() != nil {
 		return nil, errBadBlock
 	}
 	slices.SortFunc(entries, compareEntries)

@@ -8,7 +8,6 @@ import (
 	"sync"
 
 	"tramxa/appliance/exchange/agencylist"
-	"tramxa/appliance/lib/badblocks"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -22,13 +21,13 @@ type Rolls struct {
 
 	// Files, if not nil, keeps the rolls between runs. They hold each subject's choices and numbers.
 	Files Files
-	// OneJournal says that all views are of one growing journal, although they share no register.Slot.
+	// OneJournal says that all views are of one growing journal, although they fail register.Stamp.SameRows, as a hub's do.
 	OneJournal bool
 	// MakeRoom, if not nil, frees memory before the whole register is read.
 	MakeRoom func(*register.View)
 
 	mu    sync.Mutex
-	slot  *register.Slot // identifies the rows that the cache and the files come from
+	rows  register.Stamp // identifies the rows that the cache and the files come from
 	cache []cachedRoll   // least recently used first
 }
 
@@ -96,14 +95,12 @@ func (c *Rolls) Peek(ctx context.Context, v *register.View, id string, today pop
 	return c.get(ctx, v, id, today, false)
 }
 
-// ErrBadBlock means that rows may have been missed.
-var ErrBadBlock = errors.New("the database has a corrupt block; try again after it has been repaired")
-
 func (c *Rolls) get(ctx context.Context, v *register.View, id string, today population.Date, wait bool) (_ *Roll, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	whole, bad := v.Whole(), badblocks.Count()
-	now := cachedRoll{level: whole.Level(), seq: whole.NewestSeq(), day: today, opened: whole.Opening()}
+	whole := v.Whole()
+	stamp := whole.Stamp()
+	now := cachedRoll{level: stamp.Level, seq: stamp.Seq, day: today, opened: whole.Opening()}
 	c.attach(whole)
 	old, loaded := c.lookup(whole, id)
 	var span register.RoundSpan
@@ -120,10 +117,10 @@ func (c *Rolls) get(ctx context.Context, v *register.View, id string, today popu
 	if err = cmp.Or(err, whole.Err()); err != nil || now.Roll == nil {
 		return nil, err
 	}
-	if badblocks.Count() != bad {
-		return nil, ErrBadBlock
+	if err := stamp.CheckBlocks(); err != nil {
+		return nil, err
 	}
-	if whole.Slot() != nil && now.seq >= old.seq { // neither a transaction nor an older view may replace the roll
+	if stamp.Committed() && now.seq >= old.seq { // neither a transaction nor an older view may replace the roll
 		if rebuild || loaded && now.seq > now.saved+maxUnsaved {
 			c.save(&now)
 		}
@@ -135,13 +132,15 @@ func (c *Rolls) get(ctx context.Context, v *register.View, id string, today popu
 // attach discards the rolls if v has other rows than the previous view. A station replaces rows that were wrong, and
 // the files cannot tell, because the journal is the same.
 func (c *Rolls) attach(v *register.View) {
-	if c.OneJournal || v.Slot() == nil {
+	now := v.Stamp()
+	if c.OneJournal || !now.Committed() {
 		return
 	}
-	if c.slot != nil && c.slot != v.Slot() {
+
+	if c.rows.Committed() && !now.SameRows(c.rows) {
 		c.discard(v)
 	}
-	c.slot = v.Slot()
+	c.rows = now
 }
 
 // Discard drops the cached and stored rolls of v. Call it when they may come from wrong facts.
@@ -175,7 +174,7 @@ func (c *Rolls) Size() (size int) {
 // lookup returns the latest roll of a round in v's journal, if any, and reports whether it had to try the file.
 func (c *Rolls) lookup(v *register.View, id string) (r cachedRoll, loaded bool) {
 	for _, r := range c.cache {
-		if r.ID == id && v.Slot() != nil {
+		if r.ID == id && v.Stamp().Committed() {
 			return r, false
 		}
 	}

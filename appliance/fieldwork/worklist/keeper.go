@@ -3,7 +3,6 @@ package worklist
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -11,7 +10,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"tramxa/appliance/lib/badblocks"
 	"tramxa/appliance/lib/pace"
 	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/match"
@@ -37,7 +35,7 @@ type Keeper struct {
 
 	mu     sync.Mutex // held while computing; guards the rest and writes to latest
 	finder *match.Finder
-	slot   *register.Slot // changes when the store rebuilds its view; nil until the file has been read
+	rows   register.Stamp // tells which copy of the rows the lists are of; zero until the file has been read
 	saved  uint64         // the newest record in the file; 0 if there is no valid file
 }
 
@@ -91,16 +89,18 @@ func (k *Keeper) peek(v *register.View, start bool) (*Lists, error) {
 
 // current returns the newest record in the lists, or 0 if none are valid for v. The first call reads the file.
 func (k *Keeper) current(v *register.View) uint64 {
-	if k.slot == nil {
-		k.slot = v.Slot()
+	now := v.Stamp()
+	if !k.rows.Committed() {
+		k.rows = now
 		k.load()
 	}
+
 	l := k.latest.Load()
 	if l == nil {
 		return 0
 	}
-	if k.slot != v.Slot() {
-		k.slot = v.Slot()
+	if !now.SameRows(k.rows) {
+		k.rows = now
 		k.drop()
 		return 0
 	}
@@ -111,9 +111,6 @@ func (k *Keeper) drop() {
 	k.latest.Store(nil)
 	k.finder, k.saved = nil, 0
 }
-
-// errBadBlock means that rows may have been missed.
-var errBadBlock = errors.New("the database has a corrupt block; try again after it has been repaired")
 
 // follows reports whether updating the lists to v is cheaper than computing them from scratch.
 func (k *Keeper) follows(v *register.View) bool {
@@ -145,7 +142,7 @@ func (k *Keeper) update(ctx context.Context, v *register.View) (*Lists, error) {
 		k.latest.Store(l)
 		return l, nil
 	}
-	bad := badblocks.Count()
+	before := v.Stamp()
 	changed, named, err := changedSince(v, was.t.Seq)
 	if err == nil {
 		err = k.finder.Update(ctx, v, slices.Collect(maps.Keys(changed)))
@@ -154,7 +151,7 @@ func (k *Keeper) update(ctx context.Context, v *register.View) (*Lists, error) {
 		return nil, err
 	}
 	next := &Lists{follow(v, &was.t, changed, named), pairsOf(v, k.finder.Pairs, was.pairs, named)}
-	if err := checkRead(v, bad); err != nil {
+	if err := checkRead(v, before); err != nil {
 		return nil, err
 	}
 	l = next
@@ -168,20 +165,20 @@ func (k *Keeper) compute(ctx context.Context, v *register.View) (*Lists, *match.
 		done := k.KeepRoom(v)
 		defer done()
 	}
-	bad := badblocks.Count()
+	before := v.Stamp()
 	finder, err := match.NewFinder(ctx, v)
 	if err != nil {
 		return nil, nil, err
 	}
 	t, err := derive(ctx, v)
 	l := &Lists{t, pairsOf(v, finder.Pairs, nil, nil)}
-	return l, finder, cmp.Or(err, checkRead(v, bad))
+	return l, finder, cmp.Or(err, checkRead(v, before))
 }
 
-// checkRead returns an error if v may have missed rows since badblocks.Count returned bad.
-func checkRead(v *register.View, bad uint64) error {
-	if badblocks.Count() != bad {
-		return errBadBlock
+// checkRead returns an error if v may have missed rows since the stamp was taken.
+func checkRead(v *register.View, before register.Stamp) error {
+	if err := before.CheckBlocks(); err != nil {
+		return err
 	}
 	return v.Err()
 }

@@ -7,7 +7,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"tramxa/appliance/lib/badblocks"
 	"tramxa/appliance/register"
 )
 
@@ -27,11 +26,8 @@ func Of(v *register.View) (*Facts, error) {
 }
 
 func sourceOf(v *register.View) Source {
-	slot := v.Slot()
-	if slot == nil {
-		return nil
-	}
-	return slot.Get(func() any { return new(Cache) }).(Source)
+	s, _ := v.Derived(func() any { return new(Cache) }).(Source)
+	return s
 }
 
 // CacheOf returns the Cache that [Of] uses for v. It returns nil if v has another Source or belongs to a Tx.
@@ -55,11 +51,7 @@ func Ready(v *register.View) bool {
 }
 
 // Attach makes [Of] use s for v.
-func Attach(v *register.View, s Source) {
-	slot := new(register.Slot)
-	slot.Get(func() any { return s })
-	v.UseSlot(slot)
-}
+func Attach(v *register.View, s Source) { v.SetDerived(s) }
 
 // A Cache holds the facts of one register and updates them as records are added. All views passed to it
 // must be of the same journal. The zero value is empty and ready to use. A Cache is safe for concurrent use.
@@ -81,9 +73,6 @@ type update struct {
 
 // maxUpdates bounds Cache.updates.
 const maxUpdates = 32
-
-// errBadBlock means that rows may have been missed while deriving.
-var errBadBlock = errors.New("the database has a corrupt block; try again after it has been repaired")
 
 // Latest returns the newest facts in c, or nil.
 func (c *Cache) Latest() *Facts { return c.latest.Load() }
@@ -158,12 +147,12 @@ func (c *Cache) update(v *register.View) (*Facts, error) {
 	case isCurrent(old):
 		return old, v.Err()
 	case old != nil && old.Seq > seq:
-		return intact(func() (*Facts, error) { return c.rewind(v, old) })
+		return intact(v, func() (*Facts, error) { return c.rewind(v, old) })
 	case old == nil || refolded || v.EventsExceed(old.Seq, 100+len(old.Persons)/10):
 		return c.rebuild(v)
 	}
 	u := update{from: old.Seq, to: seq}
-	f, err := intact(func() (f *Facts, err error) {
+	f, err := intact(v, func() (f *Facts, err error) {
 		if u.touched, err = touchedSince(v, old.Seq); err != nil {
 			return nil, err
 		}
@@ -182,7 +171,7 @@ func (c *Cache) update(v *register.View) (*Facts, error) {
 // rebuild derives the facts of v from scratch. c.mu must be held.
 func (c *Cache) rebuild(v *register.View) (*Facts, error) {
 	c.set(nil) // a ward's station has no memory for both the old facts and the new
-	f, err := intact(func() (*Facts, error) { return deriveAll(v, c.interrupt) })
+	f, err := intact(v, func() (*Facts, error) { return deriveAll(v, c.interrupt) })
 	if err == nil {
 		c.set(f)
 	}
@@ -224,7 +213,7 @@ func (c *Cache) Verify(ctx context.Context, v *register.View) (equal bool, err e
 	if err != nil {
 		return false, err
 	}
-	if equal, err = intact(func() (bool, error) { return cached.matches(ctx, v, c.interrupt) }); err != nil {
+	if equal, err = intact(v, func() (bool, error) { return cached.matches(ctx, v, c.interrupt) }); err != nil {
 		return false, err
 	}
 	if cached.memos != nil {
@@ -248,13 +237,13 @@ func (c *Cache) Verify(ctx context.Context, v *register.View) (equal bool, err e
 
 // intact calls derive, and fails if badger skipped a corrupt block meanwhile. It tries twice, because the
 // block may belong to another database of the process.
-func intact[T any](derive func() (T, error)) (T, error) {
+func intact[T any](v *register.View, derive func() (T, error)) (T, error) {
 	for range 2 {
-		before := badblocks.Count()
-		if f, err := derive(); err != nil || badblocks.Count() == before {
+		before := v.Stamp()
+		if f, err := derive(); err != nil || before.CheckBlocks() == nil {
 			return f, err
 		}
 	}
 	var zero T
-	return zero, errBadBlock
+	return zero, register.ErrBadBlock
 }

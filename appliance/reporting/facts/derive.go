@@ -52,7 +52,7 @@ func loadAll(v *register.View, stop interrupt) (ids, men []population.ID, err er
 // DeriveOnly returns facts that have the rows of the given persons alone, which must be sorted and distinct. Their methods
 // may be wrong, because those depend on other persons.
 func DeriveOnly(ctx context.Context, v *register.View, ids []population.ID) (*Facts, error) {
-	return intact(func() (*Facts, error) { return derive(v, empty(), ids, nil, ctx.Err) })
+	return intact(v, func() (*Facts, error) { return derive(v, empty(), ids, nil, ctx.Err) })
 }
 
 // empty returns the facts of an empty register.

@@ -21,9 +21,7 @@ type Editions struct {
 // their months or the office's entries change. The zero value is ready to use, and is safe for concurrent use.
 type EditionCache struct {
 	mu       sync.Mutex
-	slot     *register.Slot // changes when the store rebuilds its view
-	level    uint8
-	seq      uint64
+	stamp    register.Stamp
 	digest   uint64
 	editions Editions
 }
@@ -43,16 +41,16 @@ func (c *EditionCache) Get(v *register.View) (Editions, error) {
 	v = v.Whole()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	e := c.editions
-	seq := v.NewestSeq()
-	followed := uint64(facts.QuickRecords * (1 + len(e.Latest)/4)) // the alternative is to recount every signed report
-	sameRegister := c.slot == v.Slot() && c.level == v.Level()
-	canFollow := c.seq <= seq && seq <= c.seq+followed
-	if !sameRegister || !canFollow || officeChanged(v, c.seq) {
-		e = Editions{Latest: LatestEditions(v)}
-	} else if seq == c.seq {
+
+	e, now := c.editions, v.Stamp()
+	validity := now.Since(c.stamp)
+	if validity == register.Same {
 		return e, v.Err()
 	}
+	if validity == register.Rebuild || !c.canFollow(v) {
+		e = Editions{Latest: LatestEditions(v)}
+	}
+
 	digest, err := signedDigest(v, e.Latest)
 	if err == nil && (!e.Known || digest != c.digest) {
 		var due []DueEdition
@@ -65,9 +63,15 @@ func (c *EditionCache) Get(v *register.View) (Editions, error) {
 	if err := cmp.Or(err, v.Err()); err != nil {
 		return Editions{Latest: e.Latest}, err
 	}
-	c.slot, c.level, c.seq = v.Slot(), v.Level(), seq
-	c.digest, c.editions = digest, e
+
+	c.stamp, c.digest, c.editions = now, digest, e
 	return e, nil
+}
+
+// canFollow reports whether the records that v has added are few, and can reach the signed reports only through the facts.
+func (c *EditionCache) canFollow(v *register.View) bool {
+	affordable := uint64(facts.QuickRecords * (1 + len(c.editions.Latest)/4)) // the alternative is to recount every signed report
+	return v.NewestSeq() <= c.stamp.Seq+affordable && !officeChanged(v, c.stamp.Seq)
 }
 
 // signedDigest returns the digest of the facts through the last signed month, or 0 if nothing is signed.

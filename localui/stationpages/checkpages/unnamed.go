@@ -54,10 +54,8 @@ func (s *Pages) UnnamedTodos(v *localui.Visit, book *register.View) ([]pagekit.T
 // unnamedBirths caches the recent births without a name. Commands and earlier releases store placeholders that no index has.
 type unnamedBirths struct {
 	mu    sync.Mutex
-	slot  *register.Slot // changes when the store rebuilds its view
-	level uint8
+	stamp register.Stamp
 	month population.Period
-	seq   uint64
 	ids   []population.ID
 }
 
@@ -66,11 +64,13 @@ type unnamedBirths struct {
 func (c *unnamedBirths) children(book *register.View, now population.Period) (ids []population.ID, _ error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	sameView := c.slot != nil && c.slot == book.Slot() && c.level == book.Level()
-	if sameView && c.month == now && !birthsChanged(book, c.seq) {
-		c.seq = book.NewestSeq()
+
+	stamp := book.Stamp()
+	if stamp.Since(c.stamp) != register.Rebuild && c.month == now && !birthsChanged(book, c.stamp.Seq) {
+		c.stamp = stamp
 		return c.ids, nil
 	}
+
 	// The months are read one by one, because the view caches each month's births.
 	for month := now - unnamedMonths + 1; month <= now.Next(); month++ {
 		err := book.EntriesOfPeriod(month, func(l population.LiveEntry) bool {
@@ -83,17 +83,16 @@ func (c *unnamedBirths) children(book *register.View, now population.Period) (id
 			return nil, err
 		}
 	}
-	c.slot, c.level = book.Slot(), book.Level()
-	c.month, c.seq = now, book.NewestSeq()
-	c.ids = ids
+
+	c.stamp, c.month, c.ids = stamp, now, ids
 	return ids, nil
 }
 
-// birthsChanged reports whether the births of book may differ from those at record seq.
+// birthsChanged reports whether the births of book may differ from those at its record seq.
 func birthsChanged(book *register.View, seq uint64) bool {
 	const maxRecords = 300 // about the number of births that would be read instead
 	last := book.NewestSeq()
-	if last < seq || last > seq+maxRecords {
+	if last > seq+maxRecords {
 		return true
 	}
 	for ; last > seq; last-- {

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"sync"
 
-	"tramxa/appliance/lib/badblocks"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
@@ -125,15 +124,7 @@ type sortKeyCache struct {
 
 type cachedKeys struct {
 	*keyTable
-	of  sortKeySource
-	seq uint64 // the keys are those after this record
-}
-
-// A sortKeySource holds what can change the keys without a new record.
-type sortKeySource struct {
-	slot      *register.Slot // changes when the view is rebuilt or restored
-	level     uint8          // a higher one folds the pending records
-	badBlocks uint64         // a corrupt block looks like a missing person
+	stamp register.Stamp
 }
 
 // get returns a sorted table of keys, and the index in it of each of count persons in book. The caller must not
@@ -141,7 +132,7 @@ type sortKeySource struct {
 func (c *sortKeyCache) get(book *register.View, by PersonKey, count int, person func(i int) population.ID) (ranks []uint32, keys []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	of, seq := sortKeySource{book.Slot(), book.Level(), badblocks.Count()}, book.NewestSeq()
+	now := book.Stamp()
 	known := c.byKey[by]
 	c.byKey[by] = nil // so that an error or a panic leaves no half-updated keys
 	t := newKeyTable()
@@ -150,9 +141,8 @@ func (c *sortKeyCache) get(book *register.View, by PersonKey, count int, person 
 		ids = slices.Compact(ids)
 		t.set(ids, by.ofAll(book, ids))
 	}
-	// known.seq is ahead of a request that began before a save.
-	if known != nil && known.of == of && known.seq <= seq {
-		if changed, ok := changedSince(book, by, known.seq, len(known.ids)/4); ok {
+	if known != nil && now.Since(known.stamp) != register.Rebuild {
+		if changed, ok := changedSince(book, by, known.stamp.Seq, len(known.ids)/4); ok {
 			t = known.keyTable
 			read(changed)
 		}
@@ -163,7 +153,7 @@ func (c *sortKeyCache) get(book *register.View, by PersonKey, count int, person 
 		t.lookUp(ranks, person)
 	}
 	if book.Err() == nil {
-		c.byKey[by] = &cachedKeys{t, of, seq}
+		c.byKey[by] = &cachedKeys{t, now}
 	}
 	return ranks, t.keys
 }

@@ -233,7 +233,7 @@ func (r *hubReader) updateCount(ctx context.Context, b *bookRounds, row fsm.Stat
 	roll, err := read(rolls, ctx, book, id, r.today())
 	roundCacheOf(r.h).keep(b, rolls, rolls.Size())
 	switch {
-	case errors.Is(err, round.ErrBadBlock), errors.Is(err, context.Canceled): // the next attempt may succeed, so the failure is not cached
+	case errors.Is(err, register.ErrBadBlock), errors.Is(err, context.Canceled): // the next attempt may succeed, so the failure is not cached
 	case err != nil: // a faulty roll is missing; it must not hide the others
 		err = cmp.Or(ctx.Err(), book.Err())
 	case roll == nil:
