@@ -12,12 +12,19 @@ import (
 
 // Children returns the sorted ids of a mother's stated and inferred children.
 func (v *View) Children(mother population.ID) []population.ID {
-	ids := v.StatedChildren(mother)
-	if p := v.Person(mother); p != nil && p.Sex != population.Male {
-		inferred, _ := kin.Children(v.Whole(), p)
-		ids = append(ids, inferred...)
-		slices.Sort(ids)
+	stated := v.StatedChildren(mother)
+	return withInferredChildren(v.Whole(), v.Person(mother), stated)
+}
+
+// withInferredChildren adds to the stated children of a mother, who may be nil, those that are inferred from b.
+func withInferredChildren(b kin.Book, mother *population.Person, stated []population.ID) []population.ID {
+	if mother == nil || mother.Sex == population.Male {
+		return stated
 	}
+
+	inferred, _ := kin.Children(b, mother)
+	ids := append(stated, inferred...)
+	slices.Sort(ids)
 	return ids
 }
 

@@ -20,32 +20,65 @@ type StoredRepeat struct {
 // StoredRepeats returns the repeats that no user has declared to be two events, the newest first. It reads all the
 // register's events, except the kinds that the rules or the reports never count twice.
 func StoredRepeats(v *register.View) (list []StoredRepeat, err error) {
-	add := func(l population.LiveEntry) {
+	err = eachPossibleRepeat(v, func(l population.LiveEntry) {
 		if repeat, ok := StoredRepeatOf(v, l); ok {
 			list = append(list, repeat)
 		}
-	}
-	err = v.EntriesAfter(0, func(l population.LiveEntry) bool {
-		add(l)
+	})
+	slices.SortFunc(list, func(a, b StoredRepeat) int { return cmp.Compare(b.Second.Seq, a.Second.Seq) })
+	return list, err
+}
+
+// The kinds of entries that can count twice.
+var (
+	repeatableEvents = []population.Kind{population.KindBirth, population.KindArrival, population.KindMarriage, population.KindDivorce}
+	repeatableHealth = []population.Kind{population.KindContraceptionStarted, population.KindPregnancyEnded, population.KindHealthChecked}
+)
+
+// eachPossibleRepeat calls fn for the live entries for which isPossibleRepeat is true.
+func eachPossibleRepeat(v *register.View, fn func(population.LiveEntry)) error {
+	err := v.EntriesAfter(0, func(l population.LiveEntry) bool {
+		fn(l)
 		return true
-	}, population.KindBirth, population.KindArrival, population.KindMarriage, population.KindDivorce)
+	}, repeatableEvents...)
+	if err != nil {
+		return err
+	}
+
 	// Health entries are read person by person, because a ward has no memory for all its yearly checks.
 	for _, id := range v.IDsWithEntries(population.TypeHealth) {
 		live := v.LiveEntries(population.Ref{Type: population.TypeHealth, ID: id})
 		for _, l := range live {
-			switch k := l.Entry.Kind(); k {
-			case population.KindContraceptionStarted, population.KindPregnancyEnded, population.KindHealthChecked:
-				near := func(o population.LiveEntry) bool {
-					return o.Seq != l.Seq && o.Entry.Kind() == k && mayRepeat(l.Entry, o.Entry.When())
-				}
-				if l.Entry.Counted() != 0 && slices.ContainsFunc(live, near) {
-					add(l)
-				}
+			if isNearItsLike(l, live) {
+				fn(l)
 			}
 		}
 	}
-	slices.SortFunc(list, func(a, b StoredRepeat) int { return cmp.Compare(b.Second.Seq, a.Second.Seq) })
-	return list, cmp.Or(err, v.Err())
+	return v.Err()
+}
+
+// isPossibleRepeat reports whether the live entry l is worth passing to StoredRepeatOf.
+func isPossibleRepeat(v *register.View, l population.LiveEntry) bool {
+	if slices.Contains(repeatableEvents, l.Entry.Kind()) {
+		return l.Entry.Counted() != 0
+	}
+
+	return slices.ContainsFunc(l.Entry.Refs(), func(ref population.Ref) bool {
+		return ref.Type == population.TypeHealth && isNearItsLike(l, v.LiveEntries(ref))
+	})
+}
+
+// isNearItsLike reports whether l is a health entry that counts, and that may repeat another of its kind among the
+// person's health entries. For example, checks on 2 and 20 May are near, but those of two years are not.
+func isNearItsLike(l population.LiveEntry, health []population.LiveEntry) bool {
+	kind := l.Entry.Kind()
+	if !slices.Contains(repeatableHealth, kind) || l.Entry.Counted() == 0 {
+		return false
+	}
+
+	return slices.ContainsFunc(health, func(o population.LiveEntry) bool {
+		return o.Seq != l.Seq && o.Entry.Kind() == kind && mayRepeat(l.Entry, o.Entry.When())
+	})
 }
 
 // mayRepeat reports whether the health entry e is near enough to an event of the given day to be listed as its repeat.
@@ -58,7 +91,7 @@ func mayRepeat(e population.Entry, day population.Date) bool {
 }
 
 // StoredRepeatOf pairs l with the older entry whose event it may count again.
-func StoredRepeatOf(v *register.View, l population.LiveEntry) (_ StoredRepeat, ok bool) {
+func StoredRepeatOf(v timeline.MergedBook, l population.LiveEntry) (_ StoredRepeat, ok bool) {
 	e, persons := l.Entry, population.Subjects(l.Entry)
 	confirmed := e.CommonFields().Confirmed
 	if len(persons) == 0 || hasConfirmation(confirmed, rules.RepeatRule) {
@@ -106,7 +139,7 @@ func StoredRepeatOf(v *register.View, l population.LiveEntry) (_ StoredRepeat, o
 }
 
 // areDistinct reports whether a user has declared two records to be different persons.
-func areDistinct(v *register.View, a, b population.ID) bool {
+func areDistinct(v timeline.Book, a, b population.ID) bool {
 	return slices.ContainsFunc(timeline.LiveEntries(v, population.TypePerson, a), func(l population.LiveEntry) bool {
 		e, ok := l.Entry.(population.SamePersonUndone)
 		return ok && (e.Canonical == a && e.Other == b || e.Canonical == b && e.Other == a)

@@ -63,7 +63,8 @@ type countResult struct {
 	at     time.Time
 }
 
-// A scan counts the events that count twice, which takes seconds in a ward.
+// A scan counts the events that count twice. It runs in the background, because the first one reads the whole book,
+// which takes seconds in a ward. Later ones follow the changes.
 type scan struct {
 	head uint64
 	done chan struct{} // closed after n and err are set

@@ -96,9 +96,7 @@ func (b *growingBook) paths() (list []string) {
 		"/bien-dong": {"ky=2027-02"}, "/phieu-thu-tin/{ky}/giao-ban": {"diaban=" + b.area.String()}, "/hoi": {"subject=persons&rows=age"}}
 	for _, route := range localui.Routes(b.Pages) {
 		path, ok := strings.CutPrefix(route, "GET ")
-		// The page of checks scans for repeats in the background, which would add to the rows of the next pages.
-		// The home page makes its other counts.
-		if !ok || path == "/kiem-tra-so" {
+		if !ok {
 			continue
 		}
 		paths := []string{path}
@@ -122,12 +120,21 @@ func (b *growingBook) paths() (list []string) {
 	return list
 }
 
+// visit gets a page. The page of checks counts in the background, so visit waits for its rows to be read.
+func visit(browser *pagetest.Browser, path string) pagetest.Response {
+	page := browser.Get(path)
+	if path == "/kiem-tra-so" {
+		return browser.WaitForTask(page)
+	}
+	return page
+}
+
 // rowsRead returns the rows that each page reads right after a save, by user and path.
 func (b *growingBook) rowsRead(users map[string]*pagetest.Browser) map[string]int64 {
 	rows := make(map[string]int64)
 	for login, browser := range users {
 		for _, path := range b.paths() {
-			if status := browser.Get(path).Status; status == http.StatusForbidden || status == http.StatusNotFound { // the first view may fill a cache
+			if status := visit(browser, path).Status; status == http.StatusForbidden || status == http.StatusNotFound { // the first view may fill a cache
 				continue
 			}
 			// A correction is the most expensive kind of save. Each concerns another household.
@@ -136,7 +143,7 @@ func (b *growingBook) rowsRead(users map[string]*pagetest.Browser) map[string]in
 				To: population.Facts{Insurance: fmt.Sprint(4640000000 + 7919*b.saves)}, Date: pagetest.Day(2027, 1, 2), Period: population.MonthPeriod(2027, 1)}
 			b.WriteUnchecked(0, change, population.Amendment{Target: b.LastSeq() + 1, By: change})
 			before := b.App.Store().RowsRead()
-			browser.Get(path)
+			visit(browser, path)
 			rows[login+" "+path] = b.App.Store().RowsRead() - before
 			b.catchUp() // so that the next page pays for one save
 		}

@@ -6,13 +6,18 @@ import (
 	"slices"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/register"
 )
+
+// A MergedBook is an IndexedBook that also knows into whom a duplicate was merged. A register.View is one.
+type MergedBook interface {
+	IndexedBook
+	MergedInto(id population.ID) population.ID
+}
 
 // IsRepeatedEvent reports whether the entry l about the person id repeats an earlier one that was
 // written for a duplicate of that person or of the spouse. It handles the groups Event and Health, except
 // moves inside the commune and the kinds that a timeline [Derives], which it counts once by itself.
-func IsRepeatedEvent(b *register.View, l population.LiveEntry, id population.ID) bool {
+func IsRepeatedEvent(b MergedBook, l population.LiveEntry, id population.ID) bool {
 	k := l.Entry.Kind()
 	if g := population.GroupOf(l.Entry); g != population.Event && g != population.Health {
 		return false

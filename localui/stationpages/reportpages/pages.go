@@ -9,6 +9,7 @@ import (
 
 	"tramxa/appliance/access"
 	"tramxa/appliance/lib/cryptfile"
+	"tramxa/appliance/registrar"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/adminpages"
@@ -34,6 +35,7 @@ type Pages struct {
 	Circulars   Circulars
 
 	editions report.EditionCache
+	repeats  registrar.RepeatCounter
 	signing  sync.Mutex // see sign
 
 	totalsUploads totalsUploads
