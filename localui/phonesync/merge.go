@@ -269,7 +269,12 @@ func (f *slipMerge) resolve(k slip.Key, now slip.Slip, old slip.Row, r phonemsg.
 
 // slipRow converts a phone's row. It drops the columns that only the station may set.
 func slipRow(phone phones.Phone, r phonemsg.Row) slip.Row {
-	return slip.Row{Ref: slipentry.PhoneRef(phone.User, r.Ref), Table: r.Table, Values: slipentry.UserValues(slip.Row{Values: r.Values})}
+	values := slipentry.UserValues(slip.Row{Values: r.Values})
+
+	// A phone that got the row from the station sends the officer's choice back, even after she has typed another name.
+	delete(values, slipentry.ColSpouse)
+	delete(values, slipentry.ColReturns)
+	return slip.Row{Ref: slipentry.PhoneRef(phone.User, r.Ref), Table: r.Table, Values: values}
 }
 
 // deleteRow removes a row that was deleted on the phone.

@@ -187,6 +187,11 @@ func keepAnswers(old, r slip.Row) slip.Row {
 			r.Values[answer] = old.Values[answer]
 		}
 	}
+
+	// The collaborator has learned that the groom is not the resident whom the officer chose for his name.
+	if IsSpouseFromElsewhere(r) && !IsSpouseFromElsewhere(old) && cell(r, ColSpouse) != Outside {
+		delete(r.Values, ColSpouse)
+	}
 	return r
 }
 
@@ -246,6 +251,8 @@ func (w corrector) amend(before, after []population.Entry) error {
 			opened.Number = current.(population.HouseholdOpened).Number // the household may have got another than it requested
 			after[i] = opened
 		}
+		after[i] = withRecordedResidence(after[i], current)
+
 		var trees [3]map[string]any
 		for j, e := range []population.Entry{after[i], stated, current} {
 			if a, ok := e.(population.Arrival); ok && a.Household == population.PlaceholderID(1) {
@@ -272,6 +279,19 @@ func (w corrector) amend(before, after []population.Entry) error {
 		cmd.Entries = append(cmd.Entries, population.Amendment{Target: seq, By: by})
 	}
 	return w.record(cmd)
+}
+
+// withRecordedResidence returns the corrected entry e. A birth keeps the recorded baby's residence, unless it names another
+// mother. A row has no column for it, so e has the residence that the mother has today, and the officer may have given another.
+func withRecordedResidence(e, recorded population.Entry) population.Entry {
+	birth, isBirth := e.(population.Birth)
+	was, wasBirth := recorded.(population.Birth)
+	if !isBirth || !wasBirth || birth.Child.Mother != was.Child.Mother {
+		return e
+	}
+
+	birth.Child.Residence = was.Child.Residence
+	return birth
 }
 
 // amendBirth is amend for a birth that has replaced the baby's arrival. Both rows were parsed with the arrival restored.

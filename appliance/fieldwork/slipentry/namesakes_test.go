@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/population"
+	"tramxa/appliance/register"
 	"tramxa/appliance/synthetic/appliancetest"
 )
 
@@ -65,4 +66,24 @@ func TestEveryNamesakeIsOffered(t *testing.T) {
 	if len(faults) != 1 || len(faults[0].Choices) != namesakes {
 		t.Errorf("got the faults %+v, want one question with %d choices", faults, namesakes)
 	}
+}
+
+func TestCorrectionSaysThatTheChosenGroomIsANamesake(t *testing.T) {
+	const wedding = "ho=12|nguoi=3|what=ket-hon|date=18|value=Siu Blin"
+	o := newOffice(t)
+	resident := o.read(row("a", 6, wedding)).Faults[0].Choices[0]
+	wantStatus := func(step string, want population.Code) {
+		t.Helper()
+		o.View(func(v *register.View) {
+			if got := v.Person(resident).Marital; got != want {
+				t.Errorf("after the %s: got the resident's marital status %d, want %d", step, got, want)
+			}
+		})
+	}
+
+	o.approveRow(row("a", 6, wedding+"|spouse="+resident.String()))
+	wantStatus("approval", population.Married)
+
+	o.correctRow(row("a", 6, wedding+"|spouse_elsewhere=1"))
+	wantStatus("correction", population.NeverMarried)
 }
