@@ -146,6 +146,9 @@ type Spell struct {
 	// The birth date and sex that the register stated in those months, before any later change.
 	StatedBorn population.Date
 	StatedSex  population.Sex
+
+	// Newborn marks the first spell of a visitor who was born here. Such a birth has no Event.
+	Newborn bool
 }
 
 // Spells is a list sorted by To, From and Person.

@@ -48,7 +48,7 @@ func TestVersionIdentifiesTheFacts(t *testing.T) {
 	f := must(facts.Of(b.view()))
 	rows := fmt.Appendf(nil, "%+v", []any{f.Recorded, f.Persons, f.Households, f.Areas, f.Details, f.Residents, f.Visitors, slices.Concat(f.Events...), f.Size(), f.Revised(300, muddletest.Start+9, true)})
 	got := fmt.Sprintf("version %d, checksum %08x", facts.Version, crc32.ChecksumIEEE(rows))
-	if want := "version 8, checksum 50cb83e6"; got != want {
+	if want := "version 8, checksum 63dc2060"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

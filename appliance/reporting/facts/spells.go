@@ -119,17 +119,19 @@ func (d *deriver) traitsIn(per population.Period) Traits {
 // spells appends the spells of r, joining consecutive states that are equal.
 func (d *deriver) spells(r *record) {
 	for i, s := range d.states {
-		at, list := r.history.At(s.from), &d.rows.Residents
+		at, list, newborn := r.history.At(s.from), &d.rows.Residents, false
 		if !at.Present {
 			if at, list = r.stated.At(s.from), &d.rows.Visitors; !at.Present {
 				continue
 			}
 			s.Residence = r.history.last(s.from).visitor
+			newborn = i == 0 && r.history[0].Cause == population.CauseBirth && r.history[0].visitor != 0
 		}
 		s.Flags |= d.home(at.Household).flagsOf(r.ID, s.from)
 		row := Spell{
 			Person: d.persons.number(r.ID), Household: d.households.number(at.Household), Area: uint16(d.areas.number(at.Area)),
 			From: s.from, To: Open, Traits: s.Traits, Reported: s.reported, StatedBorn: s.statedBorn, StatedSex: s.statedSex,
+			Newborn: newborn,
 		}
 		if i+1 < len(d.states) {
 			row.To = d.states[i+1].from

@@ -28,7 +28,8 @@ import (
 // countingVersion is the version of the counting rules. Version 1 counted visitors, and counted
 // entries in their stored month regardless of their date. Version 2 counted a person in a row by sex or age
 // only if she also met it before later corrections, so the rows could have fewer women than the balance.
-// Version 3 counted a couple as examined only if the report of the wedding was marked so.
+// Version 3 counted a couple as examined only if the report of the wedding was marked so. It also left out the birth of a
+// temporary resident without calling it unclassified.
 const (
 	countingVersion = 4
 	markedVersion   = 3

@@ -124,6 +124,24 @@ func (t *tally) countVisitors() {
 	}
 }
 
+// countVisitorsBirths counts the births that may belong to the span. The baby of a mother whose residence is only "tạm trú"
+// has that residence too, and his birth counts once the officer says that he stays for six months or more.
+func (t *tally) countVisitorsBirths() {
+	if t.version <= markedVersion {
+		return
+	}
+
+	for run := range t.f.Visitors.Overlapping(t.span.from, t.span.to) {
+		for i := range run {
+			r := &run[i]
+			bornInSpan := r.Newborn && r.From >= t.span.from
+			if bornInSpan && r.Residence == population.ResTemporary && t.in.at(r.Household, r.Area) {
+				t.addUnclassified(termBirths, r.Person, gapResidence)
+			}
+		}
+	}
+}
+
 // addToAreas adds persons to their areas, with the households that are not yet seen. It returns how many of
 // those are families.
 func (t *tally) addToAreas(run []facts.Spell, areas []areaCount, seen []bool) (families int) {

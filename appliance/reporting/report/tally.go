@@ -191,6 +191,7 @@ func (t *tally) countStocks() {
 // countFlows counts the events.
 func (t *tally) countFlows() {
 	t.countEvents()
+	t.countVisitorsBirths()
 	for _, s := range t.entries {
 		t.countEntries(s)
 	}

@@ -221,6 +221,50 @@ func TestPeopleListsUnclassified(t *testing.T) {
 	})
 }
 
+func TestBirthIsUnclassifiedUntilTheStayIsKnown(t *testing.T) {
+	living := func(m population.Member, residence population.Code) population.Member {
+		m.Residence = residence
+		return m
+	}
+	clarify := func(person uint32, residence population.Code) population.Entry {
+		return population.InformationChanged{Person: id(person), Changed: []population.Field{population.FieldResidence},
+			To: population.Facts{Residence: residence}, Date: day("2026-04-10"), Period: month("2026-04")}
+	}
+	b := newBook(t, 7)
+	wantBirths := func(step string, m report.Months, counted, unclassified int) {
+		t.Helper()
+		b.view(func(v *register.View) {
+			rows := reportOf(t, v, m).Rows
+			row := rows[slices.IndexFunc(rows, func(r report.Row) bool { return r.Formula == "births" })]
+			if row.Value != counted || row.Unclassified != unclassified {
+				t.Errorf("%s, %s: got %d births and %d unclassified, want %d and %d", step, m, row.Value, row.Unclassified, counted, unclassified)
+			}
+		})
+	}
+	in := func(text string) report.Months { return report.Months{From: month(text), To: month(text)} }
+
+	// One twin is recorded in February, and the other a month late. An infant who moves in is no birth.
+	mother := living(member(1, population.RelHead, "Lê Thị An", population.Female, "1995-01-02"), population.ResTemporary)
+	baby := func(n uint32, name string) population.Member {
+		return living(member(n, population.RelChild, name, population.Male, "2026-02-03"), population.ResTemporary)
+	}
+	b.write(openedWith("2026-01-01", mother),
+		population.Birth{Household: id(100), Child: baby(2, "Lê Văn Cả"), Period: month("2026-02")},
+		population.Birth{Household: id(100), Child: baby(3, "Lê Văn Hai"), Period: month("2026-03")},
+		population.Arrival{Household: id(100), Member: baby(4, "Vũ Văn Ba"), Date: day("2026-02-20"), Period: month("2026-02")})
+	wantBirths("undecided", in("2026-02"), 0, 1)
+	wantBirths("undecided", in("2026-03"), 0, 1)
+	wantBirths("undecided", in("2026-04"), 0, 0)
+	wantBirths("undecided", report.YearOf(month("2026-02")), 0, 2)
+
+	b.write(clarify(1, population.ResLongTerm))
+	wantBirths("only the mother is classified", in("2026-02"), 0, 1)
+
+	b.write(clarify(2, population.ResLongTerm), clarify(3, population.ResVisitor))
+	wantBirths("he stays", in("2026-02"), 1, 0)
+	wantBirths("he is a visitor", in("2026-03"), 0, 0)
+}
+
 // TestRollUpCountsEachCommuneOnce has two stations in one commune, a second commune, and a third
 // whose book opens after the year.
 func TestRollUpCountsEachCommuneOnce(t *testing.T) {

@@ -161,6 +161,10 @@ func (t *walker) person(v *register.View, e walkFilter, s span, p *population.Pe
 		if !s.contains(st.per) {
 			continue
 		}
+		visitorsBirth := st.cause == population.CauseBirth && st.visitor != 0 && t.version > markedVersion
+		if visitorsBirth && stayLengthUnknown(history, st.per) && e.contains(locationAtEnd(transitionsOf(nil, p, homes), st.per)) {
+			t.classify(termBirths, p, endGroup, false, gapResidence)
+		}
 		in, out := e.contains(st.to), e.contains(st.from)
 		switch {
 		case in == out:
