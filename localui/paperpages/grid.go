@@ -56,13 +56,13 @@ func asRead(s *paperentry.Sheet) sheetgrid.Choice {
 }
 
 // point implements paperentry.Upload.Point.
-func (p *pointer) point(s *paperentry.Sheet) (formtotals.Pointing, bool) {
+func (p *pointer) point(s *paperentry.Sheet) formtotals.Pointing {
 	if !p.form.Has(prefixOf(s.ID) + sheetgrid.ShownField) {
-		return formtotals.Pointing{}, false
+		return formtotals.Pointing{}
 	}
 	c, ok := p.grid(s, s.AllMeanings()).Parse(p.form)
 	if !ok {
-		return formtotals.Pointing{}, false
+		return formtotals.Pointing{}
 	}
 	p.choices[s.ID] = c
 	var pointing formtotals.Pointing
@@ -70,7 +70,7 @@ func (p *pointer) point(s *paperentry.Sheet) (formtotals.Pointing, bool) {
 		pointing = formtotals.PointAt(c.HeaderRow, c.Columns)
 	}
 	pointing.Lines = sheetgrid.ParseLines(prefixOf(s.ID), p.form)
-	return pointing, pointing.Columns != nil || len(pointing.Lines) > 0
+	return pointing
 }
 
 // changed reports whether a posted grid differs from the one that the page showed.

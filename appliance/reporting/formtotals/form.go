@@ -11,6 +11,7 @@ import (
 // A Form is a sheet whose commune and period the caller must find out before it reads the values.
 type Form struct {
 	Source *tablereader.Sheet
+	Book   BookID
 	Index  int    // of the sheet in its workbook
 	File   string // the workbook's name, without folders and extension
 	Folder string // the names of its archive and folders
@@ -24,9 +25,10 @@ type Form struct {
 	Unused      []string  // the headings of the columns with numbers that are not in Columns
 	Notes       []i18n.Text
 
-	Read   Pointing // how the sheet was read, by column letter
-	Key    string   // identifies the layout; "" if the sheet has no headings
-	Memory Memory   // if not nil, the caller stores it under Key
+	Pointing Pointing // what the user has said about the sheet
+	Read     Pointing // how the sheet was read, by column letter
+	Key      string   // identifies the layout; "" if the sheet has no headings
+	Memory   Memory   // if not nil, the caller stores it under Key
 
 	reader     *Reader
 	table      *table

@@ -10,7 +10,7 @@ import (
 func TestPointAtLines(t *testing.T) {
 	type lines = map[string]string
 	stored := make(map[string]formtotals.Memory)
-	r := formtotals.Reader{Recall: func(key string) formtotals.Memory { return stored[key] }}
+	r := formtotals.Reader{Recall: func(key string) (formtotals.Memory, error) { return stored[key], nil }}
 	const own = "Số ca đẻ;9\nTrai;5\nQua đời;3\nTrai;1\n"
 	for _, tt := range []struct {
 		body    string

@@ -63,10 +63,10 @@ func (f *Form) memory(pointed meanings, unaided *Form) Memory {
 
 // stored returns the memory of f's layout, or nil.
 func (f *Form) stored() Memory {
-	if f.Key == "" || f.reader.Recall == nil {
+	if f.Key == "" {
 		return nil
 	}
-	return f.reader.Recall(f.Key)
+	return f.reader.recall(f.Key)
 }
 
 // withLines returns the memory to store, or nil. columns, unless nil, replaces the stored columns. The stored lines
@@ -98,11 +98,8 @@ func (f *Form) hasSum() bool {
 
 // recall reads g by the memory of its layout. It returns unaided if there is none that fits.
 func (f Form) recall(g grid, unaided *Form) *Form {
-	if f.reader.Recall == nil {
-		return unaided
-	}
 	for _, l := range g[:min(len(g), maxTitleLines)] {
-		m := f.reader.Recall(keyOf(l))
+		m := f.reader.recall(keyOf(l))
 		if m[headerField] == "" {
 			continue
 		}

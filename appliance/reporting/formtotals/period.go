@@ -14,7 +14,7 @@ import (
 type Period struct {
 	Months report.Months     // the report's month, quarter or year; zero if that is unclear
 	Since  population.Period // the first month of a running total, which is before Months; otherwise 0
-	Unsure bool              // the values may be those of Months alone, despite Since; see RunningQuestion
+	Unsure bool              // the values may be those of Months alone, despite Since; see MaybeNotRunning
 }
 
 // formMonths holds the length of each form's period.

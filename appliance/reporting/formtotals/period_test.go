@@ -104,7 +104,7 @@ func TestSubtract(t *testing.T) {
 		{map[string]totals{"2026-Q1": quarter, "2026-04": {"births": 41}}, "map[end:8000] [] [4] [5]"},
 	} {
 		p := formtotals.Period{Months: months("2026-05"), Since: months("2026-01").From}
-		d := formtotals.Subtract(layouts(t)[1].Rows, p, totals{"births": 100, "deaths": 12, "end": 8000},
+		d := formtotals.Subtract(layouts(t)[1], p, totals{"births": 100, "deaths": 12, "end": 8000},
 			func(m report.Months) totals { return tt.earlier[m.String()] })
 		if got := fmt.Sprint(d.Totals, d.Missing, d.Negative, d.Unknown); got != tt.want {
 			t.Errorf("%v: got %s, want %s", tt.earlier, got, tt.want)

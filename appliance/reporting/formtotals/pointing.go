@@ -16,6 +16,9 @@ type Pointing struct {
 	Lines     map[string]string `json:"lines,omitempty"`      // a Meaning.ID or a row's name, by label or line number
 }
 
+// IsZero reports whether p says nothing.
+func (p Pointing) IsZero() bool { return p.HeaderRow == 0 && p.Columns == nil && len(p.Lines) == 0 }
+
 // NoHeader is the HeaderRow of a sheet without headings.
 const NoHeader = -1
 

@@ -33,7 +33,7 @@ func TestPointingIsRemembered(t *testing.T) {
 	} {
 		first := open(t, formtotals.Reader{}, "T5 2026", tt.headings+"\n"+tt.first+"\n", formtotals.Pointing{HeaderRow: 1, Columns: tt.columns})
 		stored := map[string]formtotals.Memory{first.Key: first.Memory}
-		r := formtotals.Reader{Recall: func(key string) formtotals.Memory { return stored[key] }}
+		r := formtotals.Reader{Recall: func(key string) (formtotals.Memory, error) { return stored[key], nil }}
 		next := open(t, r, "a", "Tháng 6/2026\n"+tt.headings+"\n"+tt.second+"\n", formtotals.Pointing{})
 		if got, gotNext := births(t, first), births(t, next); got != tt.want || gotNext != tt.wantNext {
 			t.Errorf("%s, %v: got %q and then %q, want %q and %q", tt.headings, tt.columns, got, gotNext, tt.want, tt.wantNext)
@@ -45,10 +45,44 @@ func TestPointingIsRemembered(t *testing.T) {
 func TestStoredMemory(t *testing.T) {
 	const key = "4cdfdecbbd6827bef5426247" // begins the SHA-256 of "0 aa\n1 bb\n2 cc\n"
 	stored := map[string]formtotals.Memory{key: {"header-1": key, "B": "seen", "C": "value"}}
-	r := formtotals.Reader{Recall: func(key string) formtotals.Memory { return stored[key] }}
+	r := formtotals.Reader{Recall: func(key string) (formtotals.Memory, error) { return stored[key], nil }}
 	f := open(t, r, "T5 2026", "aa;bb;cc\nSố trẻ sinh;4;9\n", formtotals.Pointing{})
 	if got, want := births(t, f), "2026-05: 9"; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestOnePointingServesTheUpload(t *testing.T) {
+	month := func(n int) formtotals.File {
+		return formtotals.File{Name: fmt.Sprintf("T%d 2026", n), Data: fmt.Appendf(nil, "aa;bb;cc\nSố trẻ sinh;40;%d\n", 10+n)}
+	}
+	r := formtotals.Reader{Point: func(f *formtotals.Form) formtotals.Pointing {
+		if f.Book.File != 1 {
+			return formtotals.Pointing{}
+		}
+		return formtotals.Pointing{HeaderRow: 1, Columns: map[string]string{"C": "value"}}
+	}}
+
+	var got []string
+	for _, files := range [][]formtotals.File{{month(1), month(2)}, {month(3)}} {
+		books, err := r.Open(files...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, w := range books {
+			got = append(got, fmt.Sprint(w.ID.File, " ", births(t, w.Forms[0])))
+		}
+	}
+	if want := []string{"0 2026-01: 11", "1 2026-02: 12", "2 2026-03: 13"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestUnreadableMemoryEndsTheUpload(t *testing.T) {
+	damaged := errors.New("damaged")
+	r := formtotals.Reader{Recall: func(string) (formtotals.Memory, error) { return nil, damaged }}
+	if _, err := r.Open(formtotals.File{Name: "a", Data: []byte(smallForm)}); !errors.Is(err, damaged) {
+		t.Errorf("got %v, want %v", err, damaged)
 	}
 }
 
@@ -74,7 +108,7 @@ const smallForm = "STT;Số lượng\n1;9\n"
 func TestArchive(t *testing.T) {
 	data := archive(t, "T5/", "", "T5/A\u0302n Thi.csv", smallForm, "__MACOSX/T5/._a.csv", "x", "T5\\\xd0\xf4ng T4.csv", smallForm,
 		"anh.pdf", "%PDF-1.4\n", "b.zip", string(archive(t, "c.csv", smallForm)))
-	books, err := new(formtotals.Reader).Open("2026.zip", data, nil)
+	books, err := new(formtotals.Reader).Open(formtotals.File{Name: "2026.zip", Data: data})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -102,7 +136,7 @@ func TestArchiveLimits(t *testing.T) {
 		"files": archive(t, slices.Repeat([]string{"a.csv", smallForm}, 3001)...),
 		"bytes": archive(t, "a.xlsx", large.String(), "b.xlsx", large.String()),
 	} {
-		if _, err := new(formtotals.Reader).Open("a.zip", data, nil); !errors.Is(err, formtotals.ErrTooMuch) {
+		if _, err := new(formtotals.Reader).Open(formtotals.File{Name: "a.zip", Data: data}); !errors.Is(err, formtotals.ErrTooMuch) {
 			t.Errorf("%s: got %v, want ErrTooMuch", name, err)
 		}
 	}
@@ -116,8 +150,8 @@ func FuzzOpen(f *testing.F) {
 	forms := layouts(f)
 	f.Fuzz(func(t *testing.T, data []byte, row int, column, meaning string) {
 		for _, p := range []formtotals.Pointing{{}, {HeaderRow: row, Columns: map[string]string{column: meaning}}} {
-			r := formtotals.Reader{IsCommune: isCommune}
-			books, _ := r.Open("a", data, func(int, int) formtotals.Pointing { return p })
+			r := formtotals.Reader{IsCommune: isCommune, Point: func(*formtotals.Form) formtotals.Pointing { return p }}
+			books, _ := r.Open(formtotals.File{Name: "a", Data: data})
 			for _, w := range books {
 				for _, form := range w.Forms {
 					if form.Question.IsZero() == (len(form.Columns) == 0) {

@@ -6,13 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/reporting/report"
 )
-
-// RunningQuestion asks about a Period that is Unsure.
-var RunningQuestion = i18n.Text{Vi: "Tệp có chỗ ghi một kỳ, có chỗ ghi nhiều tháng. Có đúng là số lũy kế không?",
-	En: "The sheet names both one period and several months. Are these running totals?"}
 
 // findRunning makes found a running total if it names one period, but the rest of the sheet says otherwise.
 func (f *Form) findRunning(c Column, found *clues, titles clues) {

@@ -14,17 +14,13 @@ import (
 // Values holds the contents of a column, by row code.
 type Values struct {
 	Text      map[string]string // numbers as plain digits, and other values but dashes as written
-	Dashes    []string          // the rows whose dash may mean zero; see ZeroDashes
+	Dashes    []string          // the rows whose dash may mean zero
 	Unknown   []string          // the rows whose dash cannot
-	Unfilled  bool              // the only values are the zeros of formulas; see UnfilledQuestion
+	Unfilled  bool              // the only values are the zeros of formulas
 	Numbering string            // the form whose codes the sheet uses, or ""
 	Skipped   []Skipped
 	Guess     i18n.Text // asks about the first line that was read by its code, although its label is unlike the row's
 }
-
-// UnfilledQuestion asks about Values that are Unfilled.
-var UnfilledQuestion = i18n.Text{Vi: "Biểu có vẻ chưa điền: chỉ có số 0 ở các ô tổng. Có đúng là báo cáo không?",
-	En: "The form looks unfilled: it has only zeros, in the cells of sums. Is it a report?"}
 
 // Skipped is a line with a value that was not used.
 type Skipped struct {
@@ -106,13 +102,6 @@ func (t *table) isGuess(l tableLine, row report.LayoutRow) bool {
 	own := strings.Fields(shortName(row.Vi))
 	foreign := slices.DeleteFunc(slices.Clone(words), func(word string) bool { return slices.Contains(own, word) })
 	return len(words) > 0 && 2*len(foreign) >= len(words)
-}
-
-// ZeroDashes sets the rows in v.Dashes to 0.
-func (v *Values) ZeroDashes() {
-	for _, code := range v.Dashes {
-		v.Text[code] = "0"
-	}
 }
 
 // summedRows maps the rows that templates compute to their first term.

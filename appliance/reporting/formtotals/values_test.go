@@ -37,7 +37,8 @@ func layouts(t testing.TB) (list []report.Layout) {
 // open returns the only form of a file.
 func open(t *testing.T, r formtotals.Reader, name, file string, p formtotals.Pointing) *formtotals.Form {
 	t.Helper()
-	books, err := r.Open(name, []byte(file), func(int, int) formtotals.Pointing { return p })
+	r.Point = func(*formtotals.Form) formtotals.Pointing { return p }
+	books, err := r.Open(formtotals.File{Name: name, Data: []byte(file)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,10 +5,8 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 
-	"tramxa/appliance/population/cellvalue"
 	"tramxa/appliance/reporting/formtotals"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
@@ -63,6 +61,7 @@ func (s *Pages) fillTotals(w localui.Localizer, g *totalsGrid, u *totalsUpload, 
 	if err != nil {
 		return nil, err
 	}
+
 	f := &totalsFill{w: w, grid: g, upload: u, files: files, answers: answers, proposed: make(map[formtotals.Cell]string)}
 	f.findTyped()
 	for _, book := range files.books {
@@ -73,6 +72,7 @@ func (s *Pages) fillTotals(w localui.Localizer, g *totalsGrid, u *totalsUpload, 
 	for _, sheet := range files.sheets {
 		f.addReports(sheet)
 	}
+
 	// A running total needs the earlier periods first.
 	slices.SortStableFunc(f.reports, func(a, b *fileReport) int { return cmp.Compare(a.period.Months.To, b.period.Months.To) })
 	for _, r := range f.reports {
@@ -80,6 +80,7 @@ func (s *Pages) fillTotals(w localui.Localizer, g *totalsGrid, u *totalsUpload, 
 			f.fill(r)
 		}
 	}
+
 	for _, r := range f.reports {
 		f.review(r)
 	}
@@ -106,6 +107,7 @@ func (f *totalsFill) addReports(sheet totalsSheet) {
 		f.findPeriod(r)
 		f.reports = append(f.reports, r)
 	}
+
 	if len(unused) > 0 && len(columns) > 0 {
 		f.skip(sheet.name, f.w.Text("totals.skip.column", "text", strings.Join(unused, "”, “")))
 	}
@@ -117,6 +119,9 @@ func (f *totalsFill) findPeriod(r *fileReport) {
 	chosen, _ := report.ParseMonths(answer)
 	own := f.namedPeriod(r)
 	isOnly := len(f.files.sheets) == 1 && len(r.sheet.Columns) == 1 && r.sheet.Columns[0] == r.column
+	// The period chosen with the upload overrides a file's own only if the upload has one report.
+	isOverridden := isOnly && slices.Contains(f.grid.periods, f.upload.period) && own.Months != f.upload.period
+
 	switch {
 	case answer == skipReport:
 	case slices.Contains(f.grid.periods, chosen):
@@ -124,7 +129,7 @@ func (f *totalsFill) findPeriod(r *fileReport) {
 		r.chosen = true
 	case r.column.Place != "":
 		r.Fault = f.w.Text("totals.ask.place")
-	case isOnly && slices.Contains(f.grid.periods, f.upload.period) && own.Months != f.upload.period:
+	case isOverridden:
 		r.period = r.sheet.PeriodAs(r.column, f.upload.period)
 		r.Questions = append(r.Questions, f.w.Text("totals.ask.other_period", "period", f.w.PeriodName(f.upload.period)))
 	case own.Months.To == 0:
@@ -141,6 +146,7 @@ func (f *totalsFill) namedPeriod(r *fileReport) formtotals.Period {
 	if p := r.sheet.Period(r.column, f.upload.period); p.Months.To != 0 {
 		return p
 	}
+
 	var fitting []formtotals.Period
 	year := report.YearOf(f.grid.opening.Period)
 	for month := year.From; month <= year.To; month++ {
@@ -150,6 +156,7 @@ func (f *totalsFill) namedPeriod(r *fileReport) formtotals.Period {
 			}
 		}
 	}
+
 	if len(fitting) != 1 {
 		return formtotals.Period{}
 	}
@@ -159,48 +166,69 @@ func (f *totalsFill) namedPeriod(r *fileReport) formtotals.Period {
 // fill proposes the values of r, unless it has a fault.
 func (f *totalsFill) fill(r *fileReport) {
 	m := r.period.Months
-	rows := formtotals.RowsFor(f.grid.rows, m)
-	v := r.sheet.Values(r.column, rows, append([]report.Layout{f.grid.layout(m)}, f.grid.forms...))
-	for _, k := range v.Skipped {
-		text := f.w.Text(skipTexts[k.Why], "line", f.w.Text("totals.line", "n", k.Line), "text", k.Text)
-		f.skip(r.sheet.name, text)
-		if k.Why == formtotals.SkipRepeated && r.Questions == nil {
-			r.Questions = append(r.Questions, text)
-		}
+	reading := r.sheet.ReadColumn(r.column, formtotals.Request{
+		Period:     r.period,
+		Forms:      append([]report.Layout{f.grid.layout(m)}, f.grid.forms...),
+		DashIsZero: func([]string) bool { return f.dashIsZero() },
+		IsFilled:   r.chosen,
+		Options:    formtotals.Options{Rows: formtotals.RowsFor(f.grid.rows, m)},
+	})
+	for _, k := range reading.Skipped {
+		f.skip(r.sheet.name, f.w.Text(skipTexts[k.Why], "line", f.w.Text("totals.line", "n", k.Line), "text", k.Text))
 	}
-	if v.Unfilled && !r.chosen {
-		r.Fault = f.w.Text("totals.ask.unfilled")
-		r.period = formtotals.Period{}
-		return
-	}
-	if v.Numbering != "" && v.Numbering != m.Form() && len(r.sheet.Columns)+len(r.sheet.Comparisons) == 1 {
-		r.Questions = append(r.Questions, f.w.Text("totals.ask.form", "form", v.Numbering))
-	}
-	f.dashes += len(v.Dashes)
-	if f.dashIsZero() {
-		v.ZeroDashes()
-	}
-	if v.Unknown != nil {
-		r.Notes = append(r.Notes, f.w.Text("totals.dash.kept", "n", len(v.Unknown)))
-	}
-	if !v.Guess.IsZero() {
-		r.Questions = append(r.Questions, v.Guess.In(f.w.Lang))
-	}
-	r.Running = r.period.Since != 0
-	r.NotRunning = f.answers.Has(r.Field + ".rieng")
-	if r.Running && !r.NotRunning {
-		f.subtract(r, rows, v.Text)
-	}
-	for key, text := range v.Text {
-		if cmp.Or(f.proposed[formtotals.Cell{Months: m, Key: key}], text) != text {
-			r.Fault = cmp.Or(r.Fault, f.w.Text("totals.ask.twice"))
-		}
-	}
+	f.addQuestions(r, reading.Questions)
 	if r.Fault != "" {
 		return
 	}
+
+	f.dashes += len(reading.Dashes)
+	if reading.Unknown != nil {
+		r.Notes = append(r.Notes, f.w.Text("totals.dash.kept", "n", len(reading.Unknown)))
+	}
+
+	r.Running = r.period.Since != 0
+	r.NotRunning = f.answers.Has(r.Field + ".rieng")
+	if r.Running && !r.NotRunning {
+		difference := reading.Subtract(f.totalsOf)
+		f.addQuestions(r, difference.Questions)
+		if r.Fault != "" {
+			return
+		}
+		r.Notes = append(r.Notes, difference.Note.In(f.w.Lang))
+	}
+
+	f.propose(r, reading.Text)
+}
+
+// addQuestions puts the questions on the line of r.
+func (f *totalsFill) addQuestions(r *fileReport, questions []formtotals.Question) {
+	for _, q := range questions {
+		switch {
+		case q.Kind == formtotals.Unfilled: // the user answers by choosing the period
+			r.Fault = f.w.Text("totals.ask.unfilled")
+			r.period = formtotals.Period{}
+		case q.Kind == formtotals.PartExceedsWhole: // review asks this of the table, so that correcting a cell settles it
+		case q.Refuses:
+			r.Fault = q.Text.In(f.w.Lang)
+		default:
+			r.Questions = append(r.Questions, q.Text.In(f.w.Lang))
+		}
+	}
+}
+
+// propose puts the values of r into the table, unless another report of the upload has given its period others.
+func (f *totalsFill) propose(r *fileReport, values map[string]string) {
+	m := r.period.Months
+	for key, text := range values {
+		other := f.proposed[formtotals.Cell{Months: m, Key: key}]
+		if other != "" && other != text {
+			r.Fault = f.w.Text("totals.ask.twice")
+			return
+		}
+	}
+
 	r.filled = true
-	for key, text := range v.Text {
+	for key, text := range values {
 		f.proposed[formtotals.Cell{Months: m, Key: key}] = text
 	}
 }
@@ -210,42 +238,6 @@ func (f *totalsFill) fills(m report.Months) bool {
 }
 
 func (f *totalsFill) dashIsZero() bool { return f.answers.Get("gach") != "trong" }
-
-// subtract replaces the running totals in values, which is keyed by the codes of rows, with the period's own.
-func (f *totalsFill) subtract(r *fileReport, rows []report.LayoutRow, values map[string]string) {
-	running := make(map[string]int)
-	for _, row := range rows {
-		if n, ok := cellvalue.Number(values[row.Code]); ok {
-			running[row.Formula] = n
-		}
-	}
-	// The messages use the codes of the report's own form.
-	shown := slices.Clone(rows)
-	for _, own := range f.grid.layout(r.period.Months).Rows {
-		if i := slices.IndexFunc(shown, func(row report.LayoutRow) bool { return row.Formula == own.Formula }); i >= 0 {
-			shown[i] = own
-		}
-	}
-	d := formtotals.Subtract(shown, r.period, running, f.totalsOf)
-	if d.Missing != nil {
-		r.Fault = d.Fault.In(f.w.Lang)
-		return
-	}
-	r.Notes = append(r.Notes, d.Note.In(f.w.Lang))
-	if r.period.Unsure {
-		r.Questions = append(r.Questions, formtotals.RunningQuestion.In(f.w.Lang))
-	}
-	if d.Negative != nil {
-		r.Questions = append(r.Questions, d.Question.In(f.w.Lang))
-	}
-	for _, row := range rows {
-		if n, ok := d.Totals[row.Formula]; ok {
-			values[row.Code] = strconv.Itoa(n)
-		} else if _, ok := running[row.Formula]; ok {
-			values[row.Code] = ""
-		}
-	}
-}
 
 // totalsOf returns the numbers that the table shows for m, by formula.
 func (f *totalsFill) totalsOf(m report.Months) map[string]int {

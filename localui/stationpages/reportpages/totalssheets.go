@@ -27,8 +27,7 @@ type totalsSheets struct {
 	store   columnmap.Store // nil if the station takes no lists
 	books   []*formtotals.Workbook
 	sheets  []totalsSheet
-	pointed map[string]formtotals.Pointing // by totalsSheet.prefix
-	learned map[string]formtotals.Memory   // by layout; stored when the user saves
+	learned map[string]formtotals.Memory // by layout; stored when the user saves
 }
 
 type totalsSheet struct {
@@ -37,74 +36,64 @@ type totalsSheet struct {
 	name   string
 }
 
-// openTotals reads the files of u. answers has the grids of the last preview, if any.
-func (s *Pages) openTotals(u *totalsUpload, forms []report.Layout, answers url.Values) (*totalsSheets, error) {
-	t := &totalsSheets{pointed: make(map[string]formtotals.Pointing), learned: make(map[string]formtotals.Memory)}
-	if lists := s.ImportPages.Lists; lists != nil {
-		t.store = lists.Memory
-	}
-	if err := t.read(u, forms); err != nil {
-		return nil, err
-	}
-	for _, sheet := range t.sheets {
-		c, ok := sheet.grid("", sheet.AllMeanings()).Parse(answers)
-		p := formtotals.PointAt(c.HeaderRow, c.Columns)
-		if !ok || fmt.Sprint(p) == answers.Get(sheet.prefix+"tu-doc") { // a folded grid is submitted too
-			p = formtotals.Pointing{}
-		}
-		p.Lines = sheetgrid.ParseLines(sheet.prefix, answers)
-		if p.Columns != nil || len(p.Lines) > 0 {
-			t.pointed[sheet.prefix] = p
-		}
-	}
-	if len(t.pointed) == 0 {
-		return t, nil
-	}
-	if err := t.read(u, forms); err != nil {
-		return nil, err
-	}
-	for _, sheet := range t.sheets {
-		if sheet.Memory != nil {
-			t.learned[sheet.Key] = sheet.Memory
-		}
-	}
-	return t, t.read(u, forms) // for the other sheets of the same layouts
+func fieldPrefix(f *formtotals.Form) string {
+	return fmt.Sprintf("t%d-%d-%d.", f.Book.File, f.Book.Entry, f.Index)
 }
 
-func (t *totalsSheets) read(u *totalsUpload, forms []report.Layout) error {
-	var loadErr error
-	reader := formtotals.Reader{Forms: forms, Recall: func(key string) formtotals.Memory {
-		if m := t.learned[key]; m != nil || t.store == nil {
-			return m
-		}
-		m, _, err := t.store.Load(totalsShape + key)
-		loadErr = cmp.Or(loadErr, err)
-		return m.Answers
-	}}
-	t.books, t.sheets = nil, nil
+// openTotals reads the files of u. answers has the grids of the last preview, if any.
+func (s *Pages) openTotals(u *totalsUpload, forms []report.Layout, answers url.Values) (*totalsSheets, error) {
+	t := new(totalsSheets)
+	reader := formtotals.Reader{Forms: forms, Point: func(f *formtotals.Form) formtotals.Pointing { return pointingAt(f, answers) }}
+	if lists := s.ImportPages.Lists; lists != nil && lists.Memory != nil {
+		t.store = lists.Memory
+		reader.Recall = t.recall
+	}
+
+	// The files are opened together, because they are one office's: a layout holds for all, whichever the user points at.
+	books, err := reader.Open(u.files...)
+	if err != nil {
+		return nil, err
+	}
+	t.books = books
+	t.learned = reader.Learned()
+
 	reports := 0
-	for i, file := range u.files {
-		prefix := func(book, sheet int) string { return fmt.Sprintf("t%d-%d-%d.", i, book, sheet) }
-		books, err := reader.Open(file.name, file.data, func(book, sheet int) formtotals.Pointing { return t.pointed[prefix(book, sheet)] })
-		if err != nil {
-			return err
-		}
-		t.books = append(t.books, books...)
-		for book, w := range books {
-			for _, f := range w.Forms {
-				sheet := totalsSheet{f, prefix(book, f.Index), w.Name}
-				if !f.Alone {
-					sheet.name += ", " + f.Sheet
-				}
-				t.sheets = append(t.sheets, sheet)
-				reports += max(1, len(f.Columns)+len(f.Comparisons))
+	for _, book := range books {
+		for _, f := range book.Forms {
+			sheet := totalsSheet{Form: f, prefix: fieldPrefix(f), name: book.Name}
+			if !f.Alone {
+				sheet.name += ", " + f.Sheet
 			}
-		}
-		if max(reports, len(t.books)) > maxFileReports {
-			return errTooManyReports
+			t.sheets = append(t.sheets, sheet)
+			reports += max(1, len(f.Columns)+len(f.Comparisons))
 		}
 	}
-	return loadErr
+	if max(reports, len(books)) > maxFileReports {
+		return nil, errTooManyReports
+	}
+	return t, nil
+}
+
+// pointingAt returns what answers say about the columns and lines of f.
+func pointingAt(f *formtotals.Form, answers url.Values) formtotals.Pointing {
+	sheet := totalsSheet{Form: f, prefix: fieldPrefix(f)}
+	choice, posted := sheet.grid("", f.AllMeanings()).Parse(answers)
+	p := formtotals.PointAt(choice.HeaderRow, choice.Columns)
+
+	// A browser also submits a folded grid, which has the reader's own choice.
+	isUntouched := fmt.Sprint(p) == answers.Get(sheet.prefix+"tu-doc")
+	if !posted || isUntouched {
+		p = formtotals.Pointing{}
+	}
+
+	p.Lines = sheetgrid.ParseLines(sheet.prefix, answers)
+	return p
+}
+
+// recall returns a layout that remember has stored, or nil.
+func (t *totalsSheets) recall(key string) (formtotals.Memory, error) {
+	m, _, err := t.store.Load(totalsShape + key)
+	return m.Answers, err
 }
 
 // remember stores the layouts that the user has pointed at.
@@ -112,6 +101,7 @@ func (t *totalsSheets) remember() error {
 	if t.store == nil {
 		return nil
 	}
+
 	for key, m := range t.learned {
 		if err := t.store.Save(totalsShape+key, columnmap.Mapping{Answers: m}); err != nil {
 			return err
@@ -139,9 +129,10 @@ func (t *totalsSheets) views(lang string) (unclear, understood []totalsSheetView
 	for _, sheet := range t.sheets {
 		v := totalsSheetView{Name: sheet.name, Question: sheet.Question.In(lang), Prefix: sheet.prefix}
 		v.Grid = sheet.grid(lang, sheet.Meanings()).View(sheetgrid.Choice{HeaderRow: sheet.Read.HeaderRow, Columns: sheet.ColumnMeanings()})
-		if t.pointed[sheet.prefix].Columns == nil {
+		if sheet.Pointing.Columns == nil {
 			v.Unaided = fmt.Sprint(sheet.Read)
 		}
+
 		if v.Question != "" {
 			unclear = append(unclear, v)
 		} else {
@@ -162,8 +153,9 @@ func (t *totalsSheets) lineViews(lang string, answers url.Values) (views []total
 	for _, sheet := range t.sheets {
 		unclear := sheet.UnclearLines()
 		layout := fmt.Sprint(cmp.Or(sheet.Key, sheet.prefix), unclear)
-		isAnswered := len(t.pointed[sheet.prefix].Lines) > 0
-		if isAnswered || unclear != nil && !shown[layout] {
+		isAnswered := len(sheet.Pointing.Lines) > 0
+		isNew := unclear != nil && !shown[layout]
+		if isAnswered || isNew {
 			views = append(views, totalsLinesView{sheet.name, sheetgrid.Lines(sheet.Form, sheet.prefix, lang, answers)})
 		}
 		shown[layout] = true

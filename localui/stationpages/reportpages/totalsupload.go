@@ -11,6 +11,7 @@ import (
 
 	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/reporting/formtotals"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 )
@@ -19,13 +20,8 @@ import (
 type totalsUpload struct {
 	id, login string
 	period    report.Months // for the files that name none; may be zero
-	files     []totalsFile
+	files     []formtotals.File
 	size      int64
-}
-
-type totalsFile struct {
-	name string
-	data []byte
 }
 
 // readTotalsUpload reads the upload form. It returns nil if the form has no file.
@@ -55,7 +51,7 @@ func readTotalsUpload(r *http.Request, login string) (*totalsUpload, error) {
 			if err != nil {
 				return nil, localui.BodyError(err)
 			}
-			u.files = append(u.files, totalsFile{fmt.Sprintf("%.200s", localui.CleanLine(part.FileName())), data})
+			u.files = append(u.files, formtotals.File{Name: fmt.Sprintf("%.200s", localui.CleanLine(part.FileName())), Data: data})
 			u.size += int64(len(data))
 		}
 	}

@@ -24,10 +24,7 @@ var ErrTooMany = i18n.Errorf("Mỗi lần chỉ nhận %d báo cáo và %d MB. H
 	"One upload takes at most %d reports and %d MB. Send the files in several parts.", MaxReports, MaxBytes>>20)
 
 // A File is a spreadsheet with one or more reports, or a ZIP of such.
-type File struct {
-	Name string `json:"name"`
-	Data []byte `json:"data"`
-}
+type File = formtotals.File
 
 // A YesNo is the answer to a question. The zero value is no answer.
 type YesNo string
@@ -63,8 +60,8 @@ type Upload struct {
 	Collecting report.Months // the period that the user works on; may be zero
 	Backlog    bool          // old periods are intended
 
-	// Point returns the user's correction of how a sheet was read, if there is one. It may be nil.
-	Point func(*Sheet) (formtotals.Pointing, bool)
+	// Point returns the user's correction of how a sheet was read, or the zero Pointing. It may be nil.
+	Point func(*Sheet) formtotals.Pointing
 }
 
 // Import reads the reports in the files. Unless u.Preview is set, it saves those that need nothing from the user.
@@ -80,9 +77,12 @@ func Import(ctx context.Context, o Office, by staff.Actor, u Upload) ([]Result, 
 		if err != nil {
 			return err
 		}
-		for i := range u.Files {
-			more, err := in.readFile(i, MaxReports-len(drafts))
-			if err := cmp.Or(err, ctx.Err()); err != nil {
+		for _, file := range u.Files {
+			more, err := in.readFile(file, MaxReports-len(drafts))
+			if err != nil {
+				return err
+			}
+			if err := ctx.Err(); err != nil {
 				return err
 			}
 			drafts = append(drafts, more...)

@@ -1,7 +1,6 @@
 package paperentry
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -21,69 +20,34 @@ type Sheet struct {
 	*formtotals.Form
 }
 
-func newSheet(book string, f *formtotals.Form) *Sheet {
-	return &Sheet{ID: fmt.Sprint(book, ".", f.Index), Form: f}
+func newSheet(f *formtotals.Form) *Sheet {
+	return &Sheet{ID: fmt.Sprint(bookID(f.Book), ".", f.Index), Form: f}
 }
 
-// bookID identifies a workbook within an upload. Only a ZIP has more than one.
-func bookID(file, book int) string {
-	if book == 0 {
-		return strconv.Itoa(file)
+// bookID returns the text that begins the IDs of a workbook's sheets and reports: "3" for the file with that index,
+// and "3-1" for the second workbook in it, if it is a ZIP.
+func bookID(id formtotals.BookID) string {
+	if id.Entry == 0 {
+		return strconv.Itoa(id.File)
 	}
-	return fmt.Sprint(file, "-", book)
+	return fmt.Sprint(id.File, "-", id.Entry)
 }
 
-func (in *intake) newReader() formtotals.Reader {
-	r := formtotals.Reader{Forms: in.adopted, IsCommune: in.index(in.thisMonth()).has, Recall: in.recallLayout}
+// newReader returns a reader that knows the office's forms, senders and stored layouts.
+func (in *intake) newReader() *formtotals.Reader {
+	r := &formtotals.Reader{Forms: in.adopted, IsCommune: in.index(in.thisMonth()).has}
 	if in.ofProvinces() {
 		r.IsCommune = newProvinceIndex(in.communes(in.thisMonth())).has
 	}
+
+	r.Recall = func(key string) (formtotals.Memory, error) {
+		doc, err := layouts.Get(in.v, key)
+		return doc.Value, err
+	}
+	if in.Point != nil {
+		r.Point = func(f *formtotals.Form) formtotals.Pointing { return in.Point(newSheet(f)) }
+	}
 	return r
-}
-
-func (in *intake) recallLayout(key string) formtotals.Memory {
-	if m, ok := in.memories[key]; ok {
-		return m
-	}
-	doc, err := layouts.Get(in.v, key)
-	in.err = cmp.Or(in.err, err)
-	return doc.Value
-}
-
-// open reads in.Files[index] as the user has pointed. Its layouts then apply to the later files.
-func (in *intake) open(index int) ([]*formtotals.Workbook, error) {
-	file := in.Files[index]
-	name := cmp.Or(file.Name, "?")
-	books, err := in.reader.Open(name, file.Data, nil)
-	if err != nil || in.Point == nil {
-		return books, err
-	}
-	pointed := make(map[[2]int]formtotals.Pointing)
-	for i, book := range books {
-		for _, f := range book.Forms {
-			if p, ok := in.Point(newSheet(bookID(index, i), f)); ok {
-				pointed[[2]int{i, f.Index}] = p
-			}
-		}
-	}
-	if len(pointed) == 0 {
-		return books, nil
-	}
-	reopen := func() ([]*formtotals.Workbook, error) {
-		r := in.newReader() // the file has already counted toward the upload's limits
-		return r.Open(name, file.Data, func(book, sheet int) formtotals.Pointing { return pointed[[2]int{book, sheet}] })
-	}
-	if books, err = reopen(); err != nil {
-		return nil, err
-	}
-	for _, book := range books {
-		for _, f := range book.Forms {
-			if f.Memory != nil {
-				in.memories[f.Key] = f.Memory
-			}
-		}
-	}
-	return reopen() // the file's other sheets may have the same layout
 }
 
 // remember stores the layout of s, if the user has pointed at it.
@@ -91,9 +55,13 @@ func (s *Sheet) remember(ctx context.Context, o Office, by staff.Actor) error {
 	if s.Memory == nil {
 		return nil
 	}
+
 	doc, err := layouts.Read(o.Store, s.Key)
-	if err != nil || maps.Equal(doc.Value, s.Memory) {
+	if err != nil {
 		return err
+	}
+	if maps.Equal(doc.Value, s.Memory) {
+		return nil
 	}
 	return docstore.Write(ctx, o.Store, layouts.Set(s.Key, s.Memory), by.Entry(o.Now().UTC(), "paper.layout", s.File).Edit())
 }

@@ -34,7 +34,7 @@ func (p *province) recheck(ctx context.Context, code string, m report.Months) (R
 		return Recheck{}, nil
 	}
 	layout, _ := p.layout(m) // a stored report has a form
-	diff := p.difference(ctx, code, m, layout, r.Running)
+	diff := p.savedDifference(ctx, code, m, layout, r.Running)
 	if maps.Equal(diff.Totals, r.Running.Difference) {
 		return Recheck{}, nil
 	}
@@ -55,13 +55,17 @@ func (p *province) recheck(ctx context.Context, code string, m report.Months) (R
 		return Recheck{}, nil
 	}
 	q := Recheck{Commune: code, Period: d.Period, Missing: diff.Missing != nil}
-	text := diff.Fault
-	if !q.Missing {
+	var text i18n.Text
+	if q.Missing {
+		text = diff.Questions[0].Text
+	} else {
 		text = i18n.Sprintf("Kỳ trước đã đổi. Trừ lại số lũy kế? Các dòng sẽ đổi: %s.",
 			"An earlier period has changed. Subtract it from the running total again? These rows would change: %s.", d.changes())
 	}
-	for _, f := range contradictions(layout, diff) {
-		text = i18n.Sprintf("%s %s", "%s %s", text, f.Text)
+	for _, question := range diff.Questions {
+		if contradictsEarlier(question) {
+			text = i18n.Sprintf("%s %s", "%s %s", text, question.Text)
+		}
 	}
 	q.Text = i18n.Sprintf("%s, %s: %s", "%s, %s: %s", c.Title(), formtotals.PeriodName(m), text)
 	q.Token = fmt.Sprintf("%.8x", sha256.Sum256([]byte(q.En)))
@@ -78,7 +82,7 @@ func (p *province) correctedRunning(ctx context.Context, code string, m report.M
 	r := *saved
 	r.Corrected = true
 	if _, open := p.recheck(ctx, code, m); open == nil {
-		r.Difference = p.difference(ctx, code, m, l, saved).Totals
+		r.Difference = p.savedDifference(ctx, code, m, l, saved).Totals
 	}
 	return &r
 }

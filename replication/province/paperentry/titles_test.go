@@ -52,7 +52,7 @@ func FuzzReadForm(f *testing.F) {
 	f.Add("An Nhon Q1", []byte("Xã:,An Nhơn\nNăm 2026\nSTT,Chỉ tiêu,Số lượng\n1,Số hộ,12\n"))
 	f.Fuzz(func(t *testing.T, name string, data []byte) {
 		index := newCommuneIndex(testCommunes())
-		books, _ := (&formtotals.Reader{IsCommune: index.has}).Open(name, data, nil)
+		books, _ := (&formtotals.Reader{IsCommune: index.has}).Open(File{Name: name, Data: data})
 		for _, book := range books {
 			for _, form := range book.Forms {
 				for _, column := range form.Columns {

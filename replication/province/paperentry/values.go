@@ -19,6 +19,7 @@ func (p *province) formsOf(m report.Months) ([]report.Layout, *i18n.Error) {
 	if err != nil {
 		return nil, err
 	}
+
 	forms := []report.Layout{own}
 	for _, other := range []report.Months{{From: m.To, To: m.To}, report.QuarterOf(m.To), report.YearOf(m.To)} {
 		if l, err := p.layout(other); err == nil && other != m {
@@ -36,57 +37,92 @@ func (in *intake) readValues(d *draft, s source) {
 		return
 	}
 	own := forms[0]
-	v := s.form.Values(s.column, own.Rows, forms)
-	if v.Unfilled {
-		d.values = v.Text
-		d.Hold = HoldUnfilled
-		d.ask("", "%s", "%s", formtotals.UnfilledQuestion)
+
+	r := s.form.ReadColumn(s.column, formtotals.Request{
+		Period:     d.period(),
+		Forms:      forms,
+		Sender:     in.sender(),
+		DashIsZero: func(codes []string) bool { return in.dashesAreZero(d, own, codes) },
+		Options:    formtotals.Options{AskAboutForeignRow: true, RefuseRepeatedRow: true},
+	})
+	d.values = r.Text
+	d.Dashes = len(r.Dashes)
+	for _, q := range r.Questions {
+		d.addQuestion(q)
+	}
+
+	if r.Unfilled {
+		// A workbook for the whole year has empty sheets for the months to come.
 		if d.Months.To > population.PeriodOf(in.today) {
 			d.skipAsUnfilled()
 		}
 		return
 	}
-	d.Dashes = len(v.Dashes)
-	if d.Dashes > 0 && in.dashesAreZero(d, own, v.Dashes) {
-		v.ZeroDashes()
+
+	d.Unread = countUnread(own, r.Values)
+	if len(r.Unknown) > 0 {
+		d.note("Dấu gạch ở dòng %s là chưa rõ.", "A dash means unknown in rows %s.", strings.Join(r.Unknown, ", "))
 	}
-	if len(v.Unknown) > 0 {
-		d.note("Dấu gạch ở dòng %s là chưa rõ.", "A dash means unknown in rows %s.", strings.Join(v.Unknown, ", "))
+	if d.State != Refused {
+		d.noteUnused(s, own, r.Skipped)
 	}
-	d.values = v.Text
-	if !v.Guess.IsZero() {
-		d.doubt("", v.Guess)
+}
+
+// countUnread returns the number of lines with unknown labels, if the form has blank rows that they may belong in.
+func countUnread(form report.Layout, v formtotals.Values) (n int) {
+	isBlank := func(r report.LayoutRow) bool { return !r.Heading && v.Text[r.Code] == "" }
+	if !slices.ContainsFunc(form.Rows, isBlank) {
+		return 0
 	}
-	hasBlanks := slices.ContainsFunc(own.Rows, func(r report.LayoutRow) bool { return !r.Heading && v.Text[r.Code] == "" })
-	for _, k := range v.Skipped {
-		if hasBlanks && k.Why == formtotals.SkipRow {
-			d.Unread++
+
+	for _, line := range v.Skipped {
+		if line.Why == formtotals.SkipRow {
+			n++
 		}
 	}
-	skipped := v.Skipped
-	foreign := slices.IndexFunc(skipped, func(k formtotals.Skipped) bool { return k.Why == formtotals.SkipCell })
-	switch {
-	case len(s.form.Columns) > 1 && s.column.Place == "": // months and quarters share one list of rows
-	case v.Numbering != "" && v.Numbering != own.Form:
-		d.ask("", "Tệp giống biểu %s, nhưng %s dùng biểu %s. Có đúng kỳ không?",
-			"The file looks like form %s, but %s has form %s. Is the period right?", v.Numbering, formtotals.PeriodName(d.Months), own.Form)
-	case foreign >= 0 && s.column.Place == "": // an outdated form gives the same numbers to other rows
-		d.ask("", "Biểu %s của kỳ này không có “%s”. Hãy hỏi lại %s: có dùng đúng mẫu không?",
-			"This period's form %s has no row “%s”. Did the %s use the right form?", own.Form, skipped[foreign].Text, in.sender())
-	}
-	if i := slices.IndexFunc(skipped, func(k formtotals.Skipped) bool { return k.Why == formtotals.SkipRepeated }); i >= 0 {
-		d.refuse("", "Hàng %d của tệp: “%s” đã có số khác ở trên.", "Line %d of the file: “%s” has another value above.", skipped[i].Line, skipped[i].Text)
-		return
-	}
+	return n
+}
+
+// noteUnused lists the lines and columns of the sheet that gave d no value.
+func (d *draft) noteUnused(s source, form report.Layout, skipped []formtotals.Skipped) {
 	for _, k := range skipped[:min(len(skipped), maxNotes)] {
-		d.note("Không dùng hàng %d: “%s” không có trong biểu %s.", "Line %d is not used: “%s” is not in form %s.", k.Line, k.Text, own.Form)
+		d.note("Không dùng hàng %d: “%s” không có trong biểu %s.", "Line %d is not used: “%s” is not in form %s.", k.Line, k.Text, form.Form)
 	}
 	if more := len(skipped) - maxNotes; more > 0 {
 		d.note("Không dùng %d hàng nữa.", "%d more lines are not used.", more)
 	}
+
 	if s.form.Unused != nil && s.column == s.form.Columns[0] {
 		d.note("Không dùng cột: %.400s.", "Columns not used: %.400s.", strings.Join(s.form.Unused, "; "))
 	}
+}
+
+// holds gives the Hold of each kind of question that needs an answer of its own.
+var holds = map[formtotals.QuestionKind]Hold{
+	formtotals.Unfilled:           HoldUnfilled,
+	formtotals.MissingPeriod:      HoldMissing,
+	formtotals.NegativeDifference: HoldNegative,
+	formtotals.PartExceedsWhole:   HoldNegative,
+	formtotals.MaybeNotRunning:    HoldRunning,
+}
+
+// addQuestion adds q to the faults, questions or warnings of d, unless the user has answered it.
+func (d *draft) addQuestion(q formtotals.Question) {
+	saidRunning := d.runningAnswer == Yes
+	switch {
+	case q.Kind == formtotals.MaybeNotRunning && d.runningAnswer != "":
+		return
+	case contradictsEarlier(q) && saidRunning:
+		d.Warnings = append(d.Warnings, Finding{q.Row, q.Text})
+		return
+	case q.Refuses:
+		d.refuse(q.Row, "%s", "%s", q.Text)
+	case q.Kind == formtotals.RowByCode:
+		d.doubt(q.Row, q.Text)
+	default:
+		d.Questions = append(d.Questions, Finding{q.Row, q.Text})
+	}
+	d.Hold = cmp.Or(holds[q.Kind], d.Hold)
 }
 
 // readUnclear sets the figures and dashes of a report without a commune or period, so that the user can answer all at once.
@@ -95,12 +131,14 @@ func (in *intake) readUnclear(d *draft, s source) {
 	if err != nil {
 		return // readValues reports it once d is identified
 	}
+
 	layout := forms[0]
 	v := s.form.Values(s.column, layout.Rows, forms)
 	if i := slices.IndexFunc(forms, func(l report.Layout) bool { return l.Form == v.Numbering }); i > 0 {
 		layout = forms[i]
 		v = s.form.Values(s.column, layout.Rows, forms)
 	}
+
 	read := draft{layout: layout, values: v.Text}
 	read.parse(in.ofProvinces())
 	read.setFigures(nil)
@@ -125,6 +163,7 @@ func (in *intake) dashesAreZero(d *draft, l report.Layout, codes []string) bool 
 	case in.Ask && in.Preview:
 		return true
 	}
+
 	d.warn("Dấu gạch ở dòng %s được coi là chưa rõ.", "A dash counts as unknown in rows %s.", strings.Join(codes, ", "))
 	return false
 }

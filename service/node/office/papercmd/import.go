@@ -135,7 +135,7 @@ func (s Server) importPaper(ctx context.Context, q ImportFlags, code string) (_ 
 		return nil, err
 	}
 	if q.HeaderRow != 0 || len(q.Columns) > 0 || len(q.Rows) > 0 {
-		u.Point = func(*paperentry.Sheet) (formtotals.Pointing, bool) { return pointing, true }
+		u.Point = func(*paperentry.Sheet) formtotals.Pointing { return pointing }
 	}
 	if q.Period != "" {
 		if u.Months, err = s.paperMonths(q.Period); err != nil {
