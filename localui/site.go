@@ -212,7 +212,7 @@ func (s *Site) Handle(pattern string, roles []population.Role, h Handler) {
 		if err == nil && roles != nil && !slices.Contains(roles, v.User.Role) {
 			err = ErrForbidden
 		}
-		if err == nil && isUpload(r) {
+		if err == nil && IsUpload(r) {
 			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(uploadTimeout)) // on failure, the server's deadline applies
 			if r.ContentLength > bodyLimit(r) {
 				err = ErrTooLarge // before the upload is read

@@ -2,10 +2,8 @@ package localui
 
 import (
 	"errors"
-	"io"
 	"mime"
 	"net/http"
-	"path"
 	"strings"
 	"time"
 
@@ -62,14 +60,15 @@ const uploadTimeout = 15 * time.Minute
 // UploadLimit returns the size in bytes of the largest file that a URL path accepts, or 0.
 func UploadLimit(path string) int64 { return uploads[path].file }
 
-func isUpload(r *http.Request) bool {
+// IsUpload reports whether r has a form with files, at a path that accepts them.
+func IsUpload(r *http.Request) bool {
 	kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	return err == nil && kind == "multipart/form-data" && UploadLimit(r.URL.Path) > 0
 }
 
 func bodyLimit(r *http.Request) int64 {
 	switch u := uploads[r.URL.Path]; {
-	case isUpload(r):
+	case IsUpload(r):
 		return max(u.file, u.total) + MaxBody // for the other fields
 	case r.URL.Path == "/ghi/chuyen-di" || r.URL.Path == "/kiem-tra": // the form lists every member of a dormitory
 		return 8 * MaxBody
@@ -79,28 +78,6 @@ func bodyLimit(r *http.Request) int64 {
 		return 4 * MaxBody
 	}
 	return MaxBody
-}
-
-// ReadUpload returns the name and content of the first file in a form, or zero values if there is
-// none. It returns ErrTooLarge if the file exceeds the UploadLimit of the request's path.
-func ReadUpload(r *http.Request) (name string, file []byte, err error) {
-	parts, err := r.MultipartReader()
-	if err != nil {
-		return "", nil, nil // an intervening login dropped the file
-	}
-	for {
-		part, err := parts.NextPart()
-		if errors.Is(err, io.EOF) {
-			return "", nil, nil
-		}
-		if err != nil {
-			return "", nil, BodyError(err)
-		}
-		if part.FileName() != "" {
-			file, err = bounded.ReadAll(part, UploadLimit(r.URL.Path), ErrTooLarge)
-			return CleanLine(path.Base(strings.ReplaceAll(part.FileName(), `\`, "/"))), file, BodyError(err)
-		}
-	}
 }
 
 // BodyError converts an error from reading a request's body to ErrTooLarge or ErrBadInput.
@@ -116,7 +93,7 @@ func BodyError(err error) error {
 
 // TooLarge returns the page that refuses r for its size.
 func (w Localizer) TooLarge(r *http.Request) ErrorPageData {
-	if isUpload(r) {
+	if IsUpload(r) {
 		return ErrorPageData{Title: w.Text("problem.file_too_large"), Hint: w.uploadRefusal(r.URL.Path)}
 	}
 	return ErrorPageData{Title: w.Text("problem.too_large"), Hint: w.Text("problem.too_large.hint", "size", w.Size(bodyLimit(r)))}

@@ -42,8 +42,9 @@ const password = "mat-khau-thu-nghiem"
 // fixture serves a hub's pages for a synthetic province, with a logged-in user.
 type fixture struct {
 	*provincetest.Fixture
-	client *http.Client
-	url    string
+	client   *http.Client
+	url      string
+	accounts *auth.Auth
 }
 
 // stubBoard provides the status for the page frame, which is all that these pages need from a Board.
@@ -63,7 +64,7 @@ func newFixture(t *testing.T, w *provincetest.Fixture) fixture {
 	must(0, a.AddAccount(t.Context(), 1, "lan", password))
 	server := httptest.NewServer(must(hubpages.New(hubpages.Options{Board: stubBoard{}, Hub: w.Hub, Auth: a, Now: w.Now, Place: synthetic.ProvinceName, Practice: true})))
 	t.Cleanup(server.Close)
-	o := fixture{w, &http.Client{Jar: must(cookiejar.New(nil))}, server.URL}
+	o := fixture{Fixture: w, client: &http.Client{Jar: must(cookiejar.New(nil))}, url: server.URL, accounts: a}
 	o.logIn(t, "lan")
 	return o
 }

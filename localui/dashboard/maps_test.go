@@ -7,6 +7,7 @@ import (
 	"io"
 	"mime/multipart"
 	"net/http"
+	"net/http/cookiejar"
 	"net/url"
 	"os"
 	"regexp"
@@ -35,24 +36,52 @@ func (o fixture) openTab(t *testing.T) *browsertest.Tab {
 	return h
 }
 
-func TestOutlinesByNameAwaitConfirmation(t *testing.T) {
-	o := newFixture(t, provincetest.New(t, synthetic.ProvinceOptions{Communes: 1, Persons: 60, Months: 1}))
-	must(0, o.Hub.AddUnits(t.Context(), []fsm.UnitRow{{Code: "99004", Kind: "xa", Name: "Vắng Mặt", Province: "99"}}))
+// previewOutline uploads an outline that only its file's name matches to a commune, and returns the form that confirms it.
+func (o fixture) previewOutline(t *testing.T, file, commune string) url.Values {
+	t.Helper()
 	var body bytes.Buffer
 	form := multipart.NewWriter(&body)
 	must(0, form.WriteField("ngay", o.Today.Vi()))
-	must(must(form.CreateFormFile("tep", "4_vang_mat_xa.geojson")).Write(geo.SyntheticMap([]string{"x"})))
+	must(must(form.CreateFormFile("tep", file)).Write(geo.SyntheticMap([]string{"x"})))
 	must(0, form.Close())
+
 	preview := must(o.client.Post(o.url+localui.OutlinesPath, form.FormDataContentType(), &body))
 	defer preview.Body.Close()
 	page := string(must(io.ReadAll(preview.Body)))
 	key := regexp.MustCompile(`name="theo-ten" value="(\w+)"`).FindStringSubmatch(page)
-	if key == nil || !strings.Contains(page, "Xã Vắng Mặt") || strings.Contains(page, "Đã lưu") {
-		t.Fatalf("got %s, want a preview with Xã Vắng Mặt", page)
+	if key == nil || !strings.Contains(page, commune) || strings.Contains(page, "Đã lưu") {
+		t.Fatalf("got %s, want a preview with %s", page, commune)
 	}
-	confirm := url.Values{"theo-ten": {key[1]}, "ngay": {o.Today.Vi()}}
+	return url.Values{"theo-ten": {key[1]}, "ngay": {o.Today.Vi()}}
+}
+
+func TestOutlinesByNameAwaitConfirmation(t *testing.T) {
+	o := newFixture(t, provincetest.New(t, synthetic.ProvinceOptions{Communes: 1, Persons: 60, Months: 1}))
+	must(0, o.Hub.AddUnits(t.Context(), []fsm.UnitRow{{Code: "99004", Kind: "xa", Name: "Vắng Mặt", Province: "99"}}))
+
+	confirm := o.previewOutline(t, "4_vang_mat_xa.geojson", "Xã Vắng Mặt")
 	answered(t, must(o.client.PostForm(o.url+localui.OutlinesPath, confirm)), http.StatusOK, "Đã lưu ranh giới của 1 xã")
 	answered(t, must(o.client.PostForm(o.url+localui.OutlinesPath, confirm)), http.StatusUnprocessableEntity, "Hãy chọn lại tệp")
+}
+
+func TestTwoUsersPreviewOutlines(t *testing.T) {
+	lan := newFixture(t, provincetest.New(t, synthetic.ProvinceOptions{Communes: 1, Persons: 60, Months: 1}))
+	must(0, lan.Hub.AddUnits(t.Context(), []fsm.UnitRow{
+		{Code: "99004", Kind: "xa", Name: "Vắng Mặt", Province: "99"},
+		{Code: "99005", Kind: "xa", Name: "Đến Sau", Province: "99"},
+	}))
+	must(0, lan.accounts.AddAccount(t.Context(), 2, "minh", password))
+	minh := lan
+	minh.client = &http.Client{Jar: must(cookiejar.New(nil))}
+	minh.logIn(t, "minh")
+
+	ofLan := lan.previewOutline(t, "4_vang_mat_xa.geojson", "Xã Vắng Mặt")
+	ofMinh := minh.previewOutline(t, "5_den_sau_xa.geojson", "Xã Đến Sau")
+
+	address := lan.url + localui.OutlinesPath
+	answered(t, must(minh.client.PostForm(address, ofLan)), http.StatusUnprocessableEntity, "Hãy chọn lại tệp")
+	answered(t, must(lan.client.PostForm(address, ofLan)), http.StatusOK, "Đã lưu ranh giới của 1 xã")
+	answered(t, must(minh.client.PostForm(address, ofMinh)), http.StatusOK, "Đã lưu ranh giới của 1 xã")
 }
 
 func TestMapPage(t *testing.T) {

@@ -76,7 +76,7 @@ func newTier(t *testing.T, w *provincetest.Fixture, level coverage.Level, place 
 		Scopes: func(context.Context) ([]submissions.Scope, error) { return scopes(), nil }}))
 	server := httptest.NewServer(tier.Handler())
 	t.Cleanup(server.Close)
-	o := fixture{w, &http.Client{Jar: must(cookiejar.New(nil))}, server.URL}
+	o := fixture{Fixture: w, client: &http.Client{Jar: must(cookiejar.New(nil))}, url: server.URL}
 	answered(t, must(o.client.PostForm(o.url+"/bat-dau", url.Values{"name": {"Lan"}, "login": {"lan"}, "password": {password}, "again": {password}})), http.StatusOK)
 	o.logIn(t, "lan")
 	return o

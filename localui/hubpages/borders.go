@@ -1,6 +1,7 @@
 package hubpages
 
 import (
+	"bytes"
 	"errors"
 	"io"
 	"net/http"
@@ -62,13 +63,11 @@ func (h *hubPages) borderShow(w http.ResponseWriter, v *localui.Visit, status in
 
 // readList parses and checks an uploaded or typed list of border changes. An uploaded list replaces the
 // typed one, so the user can edit it and confirm without choosing the file again.
-func (b *borderBody) readList(r *http.Request, lang string) error {
+func (b *borderBody) readList(files []localui.UploadedFile, lang string) error {
 	var from io.Reader = strings.NewReader(b.Order.List)
-	file, _, err := r.FormFile("tep")
-	uploaded := err == nil
+	uploaded := len(files) > 0
 	if uploaded {
-		defer file.Close()
-		from = file
+		from = bytes.NewReader(files[0].Data)
 	} else if strings.TrimSpace(b.Order.List) == "" {
 		return nil
 	}
@@ -85,16 +84,16 @@ func (b *borderBody) readList(r *http.Request, lang string) error {
 
 // borderPost previews a change of commune borders, stores it once it is confirmed, or removes one.
 func (h *hubPages) borderPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) (err error) {
-	// The limit keeps an uploaded list in memory instead of a temporary file.
-	if err := r.ParseMultipartForm(tablereader.MaxFile + localui.MaxBody); err != nil && !errors.Is(err, http.ErrNotMultipart) {
-		return localui.BodyError(err)
+	form, err := localui.ReadUploadForm(r)
+	if err != nil {
+		return err
 	}
-	f := r.PostForm
+	f := form.Fields
 	b := borderBody{Station: f.Get("tram"), Order: borders.Request{Kind: borders.Kind(f.Get("viec")), Day: f.Get("ngay"), To: f.Get("den"), List: f.Get("ho"),
 		From: slices.DeleteFunc(f["tu"], func(s string) bool { return strings.TrimSpace(s) == "" }), Source: strings.TrimSpace(f.Get("cancu")), By: v.User.Login}}
 	n, _ := strconv.ParseUint(strings.TrimSpace(b.Station), 10, 24) // a list that needs a station is rejected later
 	b.Order.Station = journal.Station(n)
-	if err := b.readList(r, v.Lang); err != nil {
+	if err := b.readList(form.Files, v.Lang); err != nil {
 		status := http.StatusUnprocessableEntity
 		if e, ok := errors.AsType[*tablereader.Error](err); ok {
 			b.Error = v.Text("border.unreadable", "why", e.Text(v.Lang))

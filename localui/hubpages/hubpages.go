@@ -40,7 +40,7 @@ type hubPages struct {
 	paper  *paperentry.Office // nil if the server takes no paper reports
 
 	matcher         *matching.Matcher // nil below the nation
-	pendingOutlines pendingUpload
+	pendingOutlines localui.PendingUploads
 }
 
 // A Handler serves the pages of a hub node, district or nation.

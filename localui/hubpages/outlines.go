@@ -2,18 +2,14 @@ package hubpages
 
 import (
 	"bytes"
+	"cmp"
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"slices"
 	"strings"
-	"sync"
-	"time"
 
-	"tramxa/appliance/lib/runner"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/geo"
 	"tramxa/localui"
@@ -30,44 +26,8 @@ type outlinesBody struct {
 	Borders             string // the day for which the outlines were stored
 	Skipped             []skippedOutlines
 	Matches             []geo.Match // by name; they await confirmation
-	Upload              string      // the key of the pending upload
+	Upload              string      // the digest of the pending upload
 	Preview             localui.Preview
-}
-
-// A heldFile is a file of a request, held in memory.
-type heldFile struct {
-	name string
-	data []byte
-}
-
-// pendingTimeout is how long an upload awaits confirmation.
-const pendingTimeout = 30 * time.Minute
-
-// pendingUpload holds the latest upload that awaits confirmation, so that the user need not send it again.
-type pendingUpload struct {
-	mu    sync.Mutex
-	key   string
-	files []heldFile
-}
-
-// put replaces the pending upload and returns its key.
-func (p *pendingUpload) put(files []heldFile) string {
-	key := rand.Text()
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.key, p.files = key, files
-	runner.AfterFunc(pendingTimeout, func() { p.take(key) })
-	return key
-}
-
-// take removes and returns the pending upload, or returns nil if it has another key.
-func (p *pendingUpload) take(key string) (files []heldFile) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if key == p.key {
-		files, p.files = p.files, nil
-	}
-	return files
 }
 
 // skippedOutlines lists the files that were not used for one reason.
@@ -105,26 +65,41 @@ func outlineFault(w localui.Localizer, err error) string {
 // importOutlines stores the uploaded outlines, and puts the result or the user's mistake in b. If some match
 // only by name, it keeps the files until the user confirms those matches.
 func (h *hubPages) importOutlines(r *http.Request, v *localui.Visit, b *outlinesBody) error {
-	files, err := uploadedOutlines(r)
-	if localui.BodyError(err) == localui.ErrTooLarge {
+	form, err := localui.ReadUploadForm(r)
+	if errors.Is(err, localui.ErrTooLarge) {
 		return err
 	}
-	confirmed := err == nil && r.FormValue("theo-ten") != ""
-	if confirmed {
-		files = h.pendingOutlines.take(r.FormValue("theo-ten"))
-	}
-	if err != nil || len(files) == 0 {
+	if err != nil {
 		b.Wrong = v.Text("outlines.none")
 		return nil
 	}
+
+	// A script may give a field in the URL instead.
+	field := func(name string) string { return cmp.Or(r.Form.Get(name), form.Fields.Get(name)) }
+
+	upload := form
+	confirmed := field("theo-ten") != ""
+	if confirmed {
+		upload, err = h.pendingOutlines.Find(v, field("theo-ten"))
+		if err != nil && !errors.Is(err, localui.ErrUploadGone) {
+			return err
+		}
+	}
+	files := outlineFiles(upload)
+	if len(files) == 0 {
+		b.Wrong = v.Text("outlines.none")
+		return nil
+	}
+
 	if b.Dated {
-		b.Day = r.FormValue("ngay")
+		b.Day = field("ngay")
 	}
 	day, err := borders.ParseDay(b.Day)
 	if err != nil {
 		b.Wrong = v.Text("atlas.wrong_day", "text", b.Day)
 		return nil
 	}
+
 	done, err := h.storeOutlines(r.Context(), actorOf(r, v), day, confirmed, files)
 	if b.Wrong = outlineFault(v.Localizer, err); b.Wrong != "" {
 		return nil
@@ -132,23 +107,19 @@ func (h *hubPages) importOutlines(r *http.Request, v *localui.Visit, b *outlines
 	if err != nil {
 		return err
 	}
-	b.Done, b.Total = done.Outlines, done.Total
-	b.Borders = done.Borders.Vi()
-	b.Missing = someNames(done.Missing)
-	for _, s := range done.Skipped {
-		reason := outlineFault(v.Localizer, s.Err)
-		i := slices.IndexFunc(b.Skipped, func(o skippedOutlines) bool { return o.Reason == reason })
-		if i < 0 {
-			i = len(b.Skipped)
-			b.Skipped = append(b.Skipped, skippedOutlines{Reason: reason})
+	b.setResult(v.Localizer, done)
+
+	if confirmed {
+		h.pendingOutlines.Release(v, upload.Digest)
+	} else if len(done.ByName) > 0 {
+		if err := h.pendingOutlines.Keep(v, upload); err != nil {
+			return err
 		}
-		b.Skipped[i].Names = append(b.Skipped[i].Names, s.Name)
-	}
-	if len(done.ByName) > 0 && !confirmed {
 		b.Matches = done.ByName
-		b.Upload = h.pendingOutlines.put(files)
+		b.Upload = upload.Digest
 		b.Missing = ""
 	}
+
 	// At a hub the action writes the entry. The nation counts provinces, but may have stored communes.
 	nothingStored := done.Outlines == 0 && b.Matches != nil && h.nation == nil
 	if h.tier == nil || nothingStored {
@@ -157,14 +128,29 @@ func (h *hubPages) importOutlines(r *http.Request, v *localui.Visit, b *outlines
 	return h.record(r, v, "outlines.import", done.Borders.String())
 }
 
-func (h *hubPages) storeOutlines(ctx context.Context, by staff.Actor, day population.Date, byName bool, upload []heldFile) (figures.ImportResult, error) {
-	var files []figures.OutlineFile
-	for _, f := range upload {
-		files = append(files, figures.OutlineFile{Name: f.name, Reader: bytes.NewReader(f.data)})
+// setResult says what was stored, and which files were skipped for each reason.
+func (b *outlinesBody) setResult(w localui.Localizer, done figures.ImportResult) {
+	b.Done = done.Outlines
+	b.Total = done.Total
+	b.Borders = done.Borders.Vi()
+	b.Missing = someNames(done.Missing)
+
+	for _, s := range done.Skipped {
+		reason := outlineFault(w, s.Err)
+		i := slices.IndexFunc(b.Skipped, func(o skippedOutlines) bool { return o.Reason == reason })
+		if i < 0 {
+			i = len(b.Skipped)
+			b.Skipped = append(b.Skipped, skippedOutlines{Reason: reason})
+		}
+		b.Skipped[i].Names = append(b.Skipped[i].Names, s.Name)
 	}
+}
+
+func (h *hubPages) storeOutlines(ctx context.Context, by staff.Actor, day population.Date, byName bool, files []figures.OutlineFile) (figures.ImportResult, error) {
 	if h.tier == nil {
 		return figures.ImportOutlineFiles(ctx, h.o.Hub, by, day, figures.OutlineOptions{ByName: byName}, files...)
 	}
+
 	all, err := h.scopes(ctx)
 	if err != nil {
 		return figures.ImportResult{}, err
@@ -183,29 +169,14 @@ func someNames(names []string) string {
 	return strings.Join(names, ", ")
 }
 
-// uploadedOutlines returns the chosen files, and the map files of a chosen folder. The size limit of the
-// request bounds them all.
-func uploadedOutlines(r *http.Request) (files []heldFile, err error) {
-	if err := r.ParseMultipartForm(geo.MaxFile); errors.Is(err, http.ErrNotMultipart) {
-		return nil, nil
-	} else if err != nil {
-		return nil, err
-	}
-	for _, field := range []string{"tep", "thu-muc"} {
-		for _, header := range r.MultipartForm.File[field] {
-			if field == "thu-muc" && !geo.IsMapFile(header.Filename) {
-				continue
-			}
-			f, err := header.Open()
-			if err != nil {
-				return nil, err
-			}
-			data, err := io.ReadAll(f)
-			if err := errors.Join(err, f.Close()); err != nil {
-				return nil, err
-			}
-			files = append(files, heldFile{header.Filename, data})
+// outlineFiles returns the chosen files, and the map files of a chosen folder.
+func outlineFiles(upload localui.UploadForm) (files []figures.OutlineFile) {
+	for _, f := range upload.Files {
+		inFolder := f.Field == "thu-muc"
+		if inFolder && !geo.IsMapFile(f.Name) {
+			continue
 		}
+		files = append(files, figures.OutlineFile{Name: f.Name, Reader: bytes.NewReader(f.Data)})
 	}
-	return files, nil
+	return files
 }

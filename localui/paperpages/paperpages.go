@@ -37,7 +37,7 @@ type Pages struct {
 
 	OfProvinces bool // the Office is the nation's
 
-	uploads uploads
+	uploads localui.PendingUploads // their Fields are the answers of the latest preview
 }
 
 // Register adds the pages with handle, which must admit only users with the given permission.

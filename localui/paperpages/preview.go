@@ -120,10 +120,13 @@ func communeLabels(w localui.Localizer, results []paperentry.Result) []string {
 }
 
 // importFiles applies the answers in form to an upload, and shows the state of each report.
-func (p *Pages) importFiles(w http.ResponseWriter, r *http.Request, v *localui.Visit, u upload, form url.Values, preview bool) error {
+func (p *Pages) importFiles(w http.ResponseWriter, r *http.Request, v *localui.Visit, u localui.UploadForm, form url.Values, preview bool) error {
 	periods := p.periods(v.Localizer, report.Months{})
 	grids := newPointer(v.Localizer, form)
-	in := paperentry.Upload{Files: u.files, Received: form.Get("ngay-nhan"), Ask: true, Backlog: form.Has("nhap-bu"), Point: grids.point}
+	in := paperentry.Upload{Received: form.Get("ngay-nhan"), Ask: true, Backlog: form.Has("nhap-bu"), Point: grids.point}
+	for _, f := range u.Files {
+		in.Files = append(in.Files, paperentry.File{Name: f.Name, Data: f.Data})
+	}
 	in.Months, _ = report.ParseMonths(form.Get("ky-chung")) // zero is no answer
 	in.Collecting, _ = report.ParseMonths(form.Get("ky"))
 	in.ZeroDashes = paperentry.YesNo(form.Get("gach"))
@@ -136,10 +139,11 @@ func (p *Pages) importFiles(w http.ResponseWriter, r *http.Request, v *localui.V
 		in.Preview = err != nil || grids.changed() // the next call reports the error
 	}
 
-	b := previewBody{ID: u.id, Form: form, ZeroDashes: in.ZeroDashes, Period: form.Get("ky")}
-	if form.Has("lan-tai") && form.Get("lan-tai") != u.id {
+	b := previewBody{ID: u.Digest, Form: form, ZeroDashes: in.ZeroDashes, Period: form.Get("ky")}
+	if form.Has("lan-tai") && form.Get("lan-tai") != u.Digest {
 		b.Error = v.Text("onpaper.other_files")
 	}
+
 	status := http.StatusOK
 	results, err := paperentry.Import(r.Context(), p.Office, p.Actor(r, v), in)
 	message, err := refusal(v.Localizer, err)
@@ -153,6 +157,7 @@ func (p *Pages) importFiles(w http.ResponseWriter, r *http.Request, v *localui.V
 	if err != nil {
 		return p.refuse(w, r, v, http.StatusUnprocessableEntity, err)
 	}
+
 	b.Preview = in.Preview
 	b.Grids = grids.views(results)
 	b.Communes = communeLabels(v.Localizer, results)
@@ -167,7 +172,11 @@ func (p *Pages) importFiles(w http.ResponseWriter, r *http.Request, v *localui.V
 	b.addFigures(v.Localizer)
 	b.addDoubts(v.Localizer)
 	b.summarize()
-	p.uploads.setShown(u, form)
+
+	u.Fields = form
+	if err := p.uploads.Keep(v, u); err != nil {
+		return err
+	}
 	return p.Site.Show(w, v, status, "paper-preview", v.Text("onpaper.title"), b)
 }
 

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"net/http"
 	"net/url"
@@ -67,21 +66,20 @@ func (s *Pages) storedCertificates(name string) (papers []vitalcert.Certificate)
 // vitalUpload adds the certificates in the uploaded files to the stored ones. An unreadable
 // file does not affect the others.
 func (s *Pages) vitalUpload(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	parts, err := r.MultipartReader()
-	if err != nil {
+	if !localui.IsUpload(r) {
 		return localui.ErrBadInput
 	}
 	papers, wrong := append(s.storedCertificates(vitalFile), s.storedCertificates(checksFile)...), []string(nil)
 	uploaded := make(map[bool]bool) // by whether the kind is Check
-	for part, err := parts.NextPart(); !errors.Is(err, io.EOF); part, err = parts.NextPart() {
+	for part, err := range localui.UploadParts(r) {
 		if err != nil {
-			return localui.BodyError(err)
+			return err
 		}
-		if part.FormName() == formguard.StampField {
+		if part.Field == formguard.StampField {
 			continue
 		}
 		if len(wrong) > vitalcert.MaxCertificates {
-			wrong = append(wrong, vitalforms.FileErrorText(v.Localizer, part.FileName()+" …", vitalcert.ErrTooLarge))
+			wrong = append(wrong, vitalforms.FileErrorText(v.Localizer, part.FileName+" …", vitalcert.ErrTooLarge))
 			break
 		}
 		more, err := vitalcert.Read(part)
@@ -89,7 +87,7 @@ func (s *Pages) vitalUpload(w http.ResponseWriter, r *http.Request, v *localui.V
 			papers, err = vitalcert.Merge(papers, more)
 		}
 		if err != nil {
-			wrong = append(wrong, vitalforms.FileErrorText(v.Localizer, part.FileName(), err))
+			wrong = append(wrong, vitalforms.FileErrorText(v.Localizer, part.FileName, err))
 			continue
 		}
 		for _, p := range more {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"path"
 	"strings"
 	"time"
 
@@ -145,25 +144,21 @@ func (s *Pages) handleForm(in *intake, action string, change, ifStale changeFunc
 // receiveFile streams the uploaded file into the intake, so that it is never fully in memory
 // nor on disk unencrypted. name is "" if the form has no file.
 func receiveFile(r *http.Request, in *intake, by uint32) (name string, err error) {
-	parts, err := r.MultipartReader()
-	if err != nil {
-		return "", nil // an intervening login dropped the file
-	}
-	for {
-		part, err := parts.NextPart()
+	for part, err := range localui.UploadParts(r) {
 		if err != nil {
-			return "", nil
+			break // the page asks for the file again
 		}
-		if part.FormName() != "tep" || part.FileName() == "" {
+		if part.Field != "tep" || part.FileName == "" {
 			continue
 		}
-		name = path.Base(strings.ReplaceAll(part.FileName(), `\`, "/"))
-		err = in.upload(part, intakeState{File: name, By: by, Round: r.URL.Query().Get("dot")})
+
+		err = in.upload(part, intakeState{File: part.FileName, By: by, Round: r.URL.Query().Get("dot")})
 		if errors.Is(err, cryptfile.ErrEmpty) {
 			return "", nil
 		}
-		return name, err
+		return part.FileName, err
 	}
+	return "", nil
 }
 
 func unusedOf(p *columnmap.Plan) (headings []string) {

@@ -88,6 +88,12 @@ func (b *Browser) PostPhoneMessage(sealed []byte, err error) Response {
 	return b.Post("/dien-thoai/thu", url.Values{"thu": {phonemsg.EncodeText("Phiếu của chị Blin", sealed)}}).Is(200)
 }
 
+// PostBody posts a body that the test has built.
+func (b *Browser) PostBody(path, contentType string, body io.Reader) Response {
+	b.Station.T.Helper()
+	return b.send(http.MethodPost, path, contentType, body)
+}
+
 // Upload posts a file in the multipart field "tep".
 func (b *Browser) Upload(path string, file []byte) Response {
 	b.Station.T.Helper()

@@ -38,7 +38,7 @@ type Pages struct {
 	repeats  registrar.RepeatCounter
 	signing  sync.Mutex // see sign
 
-	totalsUploads totalsUploads
+	totalsUploads localui.PendingUploads
 }
 
 // Routes registers the handlers. Call it once, after setting the exported fields.

@@ -320,7 +320,10 @@ func (s *Pages) totalsPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	g.subtractAgain(v.Localizer, r.PostForm)
 	in := g.input(r.PostForm)
 	readAgain := r.PostForm.Has("doc-lai")
-	u := s.totalsUploads.find(r.PostForm.Get("lan-tai"), v.User.Login)
+	u, err := s.findTotalsUpload(v, r.PostForm)
+	if err != nil {
+		return err
+	}
 	switch {
 	case u == nil && readAgain:
 		return s.totalsShow(w, r, v, http.StatusGone, totalsBody{Message: v.Text("totals.choose_again")}, in)
@@ -393,7 +396,7 @@ func (s *Pages) saveTotals(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	case from.preview().hasFaults():
 		next += "&con-lai=1"
 	default:
-		s.totalsUploads.remove(from.upload.id)
+		s.totalsUploads.Release(v, from.upload.id)
 	}
 	if !asks && questions.Later != nil {
 		next += "&ky-sau=1"

@@ -98,6 +98,21 @@ func TestCarriedRunningTotals(t *testing.T) {
 	b.Post("/so-lieu-truoc", url.Values{"so.2026-01.4": {"22"}}).MustContain("lấy từ số lũy kế", "không bằng 22 trẻ sinh")
 }
 
+func TestOneFileForTwoPeriodsInTwoTabs(t *testing.T) {
+	b := totalsClerk(t)
+	uploadFor := func(period string) pagetest.Response {
+		const part = "--x\r\nContent-Disposition: form-data; %s\r\n\r\n%s\r\n"
+		body := fmt.Sprintf(part, `name="ky"`, period) + fmt.Sprintf(part, `name="tep"; filename="a.csv"`, monthlyForm("", 3, 2, 1, 9)) + "--x--\r\n"
+		return b.PostBody("/so-lieu-truoc/tep", "multipart/form-data; boundary=x", strings.NewReader(body))
+	}
+
+	january := uploadFor("2026-01")
+	uploadFor("2026-02")
+	submitTotals(b, january).MustContain("Đã lưu")
+	reportHas(b, "2026-01", "row 1", "3")
+	reportHas(b, "2026-02", "row 1", "")
+}
+
 func TestCarriedDashes(t *testing.T) {
 	b := totalsClerk(t)
 	page := uploadForms(b, monthlyForm("Tháng 1", 2, 2, "-", "-"), monthlyForm("Tháng 2", 1, "-", 1, 5)).MustContain("2 ô ghi dấu gạch")

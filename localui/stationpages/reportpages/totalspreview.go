@@ -18,6 +18,7 @@ import (
 // totalsPreview shows what was read from the files, above the table that they fill.
 type totalsPreview struct {
 	ID, Proposal        string
+	Period              string            // chosen with the upload, or ""
 	Faults              []localui.Refusal // of whole files
 	Unclear, Understood []totalsSheetView
 	Lines               []totalsLinesView
@@ -50,18 +51,25 @@ func (s *Pages) totalsFilePost(w http.ResponseWriter, r *http.Request, v *localu
 	if err != nil {
 		return s.noForm(w, v, v.Text("totals.title"), err)
 	}
-	u, err := readTotalsUpload(r, v.User.Login)
+
+	form, err := localui.ReadUploadForm(r)
 	if err != nil {
-		return s.refuseTotalsFiles(w, r, v, err, totalsInput{})
+		return err
 	}
-	if u == nil {
+	if form.Files == nil {
 		return s.totalsShow(w, r, v, http.StatusBadRequest, totalsBody{Message: v.Text("totals.choose_again")}, totalsInput{})
 	}
-	f, err := s.fillTotals(v.Localizer, g, u, nil)
+	if len(form.Files) > maxFileReports {
+		return s.refuseTotalsFiles(w, r, v, errTooManyReports, totalsInput{})
+	}
+
+	f, err := s.fillTotals(v.Localizer, g, newTotalsUpload(form, form.Fields.Get("ky")), nil)
 	if err != nil {
 		return s.refuseTotalsFiles(w, r, v, err, totalsInput{})
 	}
-	s.totalsUploads.add(u)
+	if err := s.totalsUploads.Keep(v, form); err != nil {
+		return err
+	}
 	return s.showFilled(w, r, v, f)
 }
 
@@ -181,6 +189,9 @@ func (r *fileReport) rank() int {
 
 func (f *totalsFill) preview() *totalsPreview {
 	p := &totalsPreview{ID: f.upload.id, Proposal: f.proposal(), Dashes: f.dashes, DashIsZero: f.dashIsZero(), Skipped: f.skipped}
+	if f.upload.period.To != 0 {
+		p.Period = f.upload.period.String()
+	}
 	p.Unclear, p.Understood = f.files.views(f.w.Lang)
 	p.Lines = f.files.lineViews(f.w.Lang, f.answers)
 	p.Reports = slices.SortedStableFunc(slices.Values(f.reports), func(a, b *fileReport) int { return cmp.Compare(a.rank(), b.rank()) })

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"html/template"
 	"io"
-	"mime/multipart"
 	"net/http"
 	"slices"
 	"strconv"
@@ -28,30 +27,27 @@ import (
 type offlineInput struct{ file, text, codes string }
 
 func readOfflineInput(r *http.Request) (c offlineInput, err error) {
-	parts, err := r.MultipartReader()
-	if err != nil { // without a file
+	if !localui.IsUpload(r) {
 		return offlineInput{text: r.PostForm.Get("thu"), codes: r.PostForm.Get("ma")}, nil
 	}
-	for {
-		part, err := parts.NextPart()
-		if errors.Is(err, io.EOF) {
-			return c, nil
-		}
+
+	for part, err := range localui.UploadParts(r) {
 		if err != nil {
-			return c, localui.BodyError(err)
+			return c, err
 		}
 		if err := c.add(part); err != nil {
 			return c, err
 		}
 	}
+	return c, nil
 }
 
-func (c *offlineInput) add(part *multipart.Part) error {
+func (c *offlineInput) add(part localui.UploadPart) error {
 	b, err := bounded.ReadAll(part, localui.UploadLimit(localui.PhoneMessagesPath), localui.ErrTooLarge)
 	if err != nil {
 		return localui.BodyError(err)
 	}
-	switch part.FormName() {
+	switch part.Field {
 	case "tep":
 		c.file = string(b)
 	case "thu":

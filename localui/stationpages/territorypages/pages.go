@@ -25,12 +25,15 @@ type Pages struct {
 	Uploads *cryptfile.Dir
 	Layouts columnmap.Store
 
-	staffMu     sync.Mutex // guards the lists in Uploads, and their Layouts
-	territoryMu sync.Mutex // held from reading the territory until the entries built on it are recorded
+	staffFiles  localui.PendingUploads // in Uploads
+	staffMu     sync.Mutex             // guards the Layouts of those lists
+	territoryMu sync.Mutex             // held from reading the territory until the entries built on it are recorded
 }
 
 // Routes registers the handlers. Call it once, after setting the exported fields.
 func (s *Pages) Routes() {
+	s.staffFiles.Encrypted = s.Uploads
+
 	s.Handle("GET "+pagekit.HamletsPath, access.WholeBook, s.hamletsPage)
 	s.Handle("GET "+pagekit.HamletsPath+"/{id}", access.Write, s.hamletPage)
 	s.Handle("POST "+pagekit.HamletsPath+"/{id}", access.Write, s.hamletPost)

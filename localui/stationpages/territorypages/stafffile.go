@@ -2,7 +2,6 @@ package territorypages
 
 import (
 	"bytes"
-	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -13,35 +12,38 @@ import (
 	"tramxa/appliance/access"
 	"tramxa/appliance/exchange/sheetshape"
 	"tramxa/appliance/exchange/stafflist"
-	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/localui"
 	"tramxa/localui/sheetgrid"
 	"tramxa/localui/stationpages/pagekit"
 )
 
-const (
-	// staffFileField holds the digest of the file that a form shows, so that its grid never describes another.
-	staffFileField  = "ma-tep"
-	staffFilePrefix = "staff-"
-)
+// staffFileField holds the digest of the file that a form shows, so that its grid never describes another.
+const staffFileField = "ma-tep"
+
+// A staffFile is an uploaded list of collaborators.
+type staffFile struct {
+	table  *tablereader.Table
+	digest string // finds it in Pages.staffFiles
+}
 
 // readStaffFile sets b.List and b.Grid from the uploaded or stored file. It returns a message for the user if
 // there is no list to preview.
 func (s *Pages) readStaffFile(r *http.Request, v *localui.Visit, b *staffListBody) (problem string, err error) {
-	var t *tablereader.Table
+	var file staffFile
 	switch form := b.Form.Values; {
 	case form.Has(staffFileField):
-		t, err = s.storedStaffFile(form.Get(staffFileField))
+		file, err = s.storedStaffFile(v, form.Get(staffFileField))
 	case b.List != "":
 		return "", nil
 	default:
-		t, err = s.receiveStaffFile(r)
+		file, err = s.receiveStaffFile(r, v)
 	}
+
 	if bad, ok := errors.AsType[*tablereader.Error](err); ok {
 		return bad.Text(v.Lang), nil
 	}
-	gone := errors.Is(err, cryptfile.ErrNotFound) || errors.Is(err, cryptfile.ErrDamaged)
+	gone := errors.Is(err, localui.ErrUploadGone)
 	switch {
 	case gone && b.List != "":
 		b.Warnings = append(b.Warnings, v.Text("stafflist.gone"))
@@ -54,13 +56,15 @@ func (s *Pages) readStaffFile(r *http.Request, v *localui.Visit, b *staffListBod
 	case err != nil:
 		return "", err
 	}
+
 	access.MarkRead(r.Context(), 0)
-	list, err := s.pointAtStaff(v.Localizer, t, b)
+	list, err := s.pointAtStaff(v.Localizer, file, b)
 	if errors.Is(err, stafflist.ErrNoHeading) {
 		return v.Text("stafflist.no_heading"), nil
 	} else if err != nil {
 		return "", err
 	}
+
 	text, _ := json.Marshal(list) // strings and numbers only
 	packed := pagekit.EncodeHiddenFile(text)
 	if _, err := pagekit.DecodeHiddenFile(packed); err != nil || len(packed) > localui.MaxBody*3/4 {
@@ -68,7 +72,7 @@ func (s *Pages) readStaffFile(r *http.Request, v *localui.Visit, b *staffListBod
 	}
 	b.unseen = packed != b.List
 	b.List = packed
-	for _, warning := range t.Warnings {
+	for _, warning := range file.table.Warnings {
 		b.Warnings = append(b.Warnings, warning.Text(v.Lang))
 	}
 	return "", nil
@@ -76,53 +80,66 @@ func (s *Pages) readStaffFile(r *http.Request, v *localui.Visit, b *staffListBod
 
 // receiveStaffFile decodes the uploaded file, and stores it for the following forms. It stays until it expires,
 // because the user may go back after saving, to correct the rows that were left out.
-func (s *Pages) receiveStaffFile(r *http.Request) (*tablereader.Table, error) {
-	name, file, err := localui.ReadUpload(r)
-	switch {
-	case errors.Is(err, localui.ErrTooLarge):
-		return nil, &tablereader.Error{Reason: tablereader.TooLarge}
-	case err != nil || name == "":
-		return nil, cryptfile.ErrNotFound
+func (s *Pages) receiveStaffFile(r *http.Request, v *localui.Visit) (staffFile, error) {
+	form, err := localui.ReadUploadForm(r)
+	if errors.Is(err, localui.ErrTooLarge) {
+		return staffFile{}, &tablereader.Error{Reason: tablereader.TooLarge}
 	}
-	t, err := tablereader.Read(bytes.NewReader(file))
-	switch {
-	case err != nil:
-		return nil, err
-	case t.RowCount() > stafflist.MaxRows:
-		return nil, stafflist.ErrTooLong
-	case s.Uploads == nil:
-		return t, nil
-	}
-	s.staffMu.Lock()
-	defer s.staffMu.Unlock()
-	return t, s.Uploads.Put(staffFilePrefix+hex.EncodeToString(t.Digest[:]), bytes.NewReader(file), tablereader.MaxFile)
-}
-
-func (s *Pages) storedStaffFile(digest string) (*tablereader.Table, error) {
-	if sum, err := hex.DecodeString(digest); err != nil || len(sum) != sha256.Size || s.Uploads == nil {
-		return nil, localui.ErrBadInput
-	}
-	s.staffMu.Lock()
-	defer s.staffMu.Unlock()
-	f, err := s.Uploads.Get(staffFilePrefix + digest)
 	if err != nil {
-		return nil, err
+		return staffFile{}, localui.ErrUploadGone
 	}
-	defer f.Close()
-	return tablereader.Read(f)
+
+	file, err := decodeStaffFile(form)
+	if err != nil {
+		return staffFile{}, err
+	}
+	if s.Uploads == nil {
+		return file, nil
+	}
+	return file, s.staffFiles.Keep(v, form)
 }
 
-// pointAtStaff reads t as the form's grid says, remembers that layout, and sets b.Grid.
-func (s *Pages) pointAtStaff(w localui.Localizer, t *tablereader.Table, b *staffListBody) (*stafflist.List, error) {
+func (s *Pages) storedStaffFile(v *localui.Visit, digest string) (staffFile, error) {
+	if _, err := hex.DecodeString(digest); err != nil || s.Uploads == nil {
+		return staffFile{}, localui.ErrBadInput
+	}
+
+	form, err := s.staffFiles.Find(v, digest)
+	if err != nil {
+		return staffFile{}, err
+	}
+	return decodeStaffFile(form)
+}
+
+func decodeStaffFile(form localui.UploadForm) (staffFile, error) {
+	if len(form.Files) == 0 {
+		return staffFile{}, localui.ErrUploadGone
+	}
+
+	t, err := tablereader.Read(bytes.NewReader(form.Files[0].Data))
+	if err != nil {
+		return staffFile{}, err
+	}
+	if t.RowCount() > stafflist.MaxRows {
+		return staffFile{}, stafflist.ErrTooLong
+	}
+	return staffFile{table: t, digest: form.Digest}, nil
+}
+
+// pointAtStaff reads file as the form's grid says, remembers that layout, and sets b.Grid.
+func (s *Pages) pointAtStaff(w localui.Localizer, file staffFile, b *staffListBody) (*stafflist.List, error) {
+	t := file.table
 	if s.Uploads == nil {
 		return stafflist.Read(t, stafflist.Layouts{}, nil)
 	}
+
 	s.staffMu.Lock()
 	defer s.staffMu.Unlock()
 	layouts, err := stafflist.LoadLayouts(s.Layouts)
 	if err != nil {
 		return nil, err
 	}
+
 	g := staffGrid(w, t)
 	c, posted := g.Parse(b.Form.Values)
 	if !posted {
@@ -132,6 +149,7 @@ func (s *Pages) pointAtStaff(w localui.Localizer, t *tablereader.Table, b *staff
 		c.Sheet = sheetshape.Main(t)
 	}
 	sheet := t.Sheets[c.Sheet]
+
 	known := layouts.Of(sheet)
 	shown := stafflist.Layout{HeaderRow: c.HeaderRow, Columns: c.Columns}
 	switch {
@@ -147,7 +165,8 @@ func (s *Pages) pointAtStaff(w localui.Localizer, t *tablereader.Table, b *staff
 			s.Log.Warn("localui: cannot save the column mapping", "error", err)
 		}
 	}
-	b.File = hex.EncodeToString(t.Digest[:])
+
+	b.File = file.digest
 	b.Grid = g.View(sheetgrid.Choice{Sheet: c.Sheet, HeaderRow: shown.HeaderRow, Columns: shown.Columns, Fill: c.Fill})
 	return stafflist.Read(t, layouts, c.Fill)
 }
