@@ -90,7 +90,10 @@ func (s *sheet) hasFamilyNames(in *sample, i int) bool {
 		return true
 	}
 
-	// A column "Hộ" may name each household by its head, but then the persons' own names are whole.
+	// A column "Hộ" may name each household by its head. Without diacritics, the persons' whole names show that.
+	if strings.Contains(strings.ToLower(s.cols[i].header), "hộ") {
+		return false
+	}
 	hasWholeNames := slices.ContainsFunc(s.cols, func(c column) bool { return c.means == ColName && in.hasWholeNames(c.at) })
 	return s.cols[i].isHeadedFamilyName() && !hasWholeNames
 }

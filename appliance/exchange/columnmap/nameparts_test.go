@@ -71,6 +71,7 @@ func TestNeighborIsNoPartOfAName(t *testing.T) {
 		{"Hộ;Tên;Quan hệ\nLê Văn An;Lê Văn An;Chủ hộ\nLê Văn An;Vũ Thị Na;Vợ\n", "Lê Văn An, Vũ Thị Na", false},
 		{"Họ tên;Tôn giáo;Quan hệ\nSiu Hoa;Không;Chủ hộ\nKpă Thoan;Phật;Con\n", "Siu Hoa, Kpă Thoan", false},
 		{"Ho;Ten;Quan hệ\n1;Blơ;Chủ hộ\n1;Hnhach;Vợ\n", "Blơ, Hnhach", true},
+		{"Hộ;Tên;Quan hệ\nBlơ;Blơ;Chủ hộ\nBlơ;Hnhach;Vợ\n", "Blơ, Hnhach", true},
 		{"Người giám hộ;Tên;Quan hệ\nLê Văn An;Blơ;Chủ hộ\nVũ Thị Na;Hnhach;Vợ\n", "Blơ, Hnhach", true},
 	} {
 		p := understand(t, c.file, columnmap.Mapping{})
