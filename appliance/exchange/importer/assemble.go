@@ -180,6 +180,9 @@ func (a *assembly) add(x *columnmap.Person) {
 		return
 	}
 	a.addMember(g, x)
+	if at.ownAddress {
+		g.Lost = append(g.Lost, DroppedValue{Line: x.At, Column: columnmap.ColAddress, Written: a.texts.clone(x.Address), Reason: OwnAddress})
+	}
 }
 
 // heldColumn returns the column that would settle a row that is held for the given reason.

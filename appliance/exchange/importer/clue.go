@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"slices"
 	"strings"
 
 	"tramxa/appliance/exchange/columnmap"
@@ -14,6 +15,7 @@ type clue struct {
 	line    int
 	house   string // the number in the row or in its banner, but not one that is carried down from the row above
 	head    string // the name of the head; a head's own
+	alias   string // in a head's own row, another name that the column of heads gives her, such as "Ông Khải"
 	address string // see addressKey
 	isHome  bool   // the address names a house, and not only a hamlet
 
@@ -30,6 +32,10 @@ func (a *assembly) clueOf(x *columnmap.Person) clue {
 	}
 	if x.Member.Relation == population.RelHead {
 		c.head = x.Member.Name
+		isName := strings.Contains(x.Head, " ") && !isDitto(x.Head) // the column may only mark the heads
+		if isName && !sameName(x.Head, c.head) {
+			c.alias = x.Head
+		}
 	}
 	if isDitto(c.head) {
 		c.head = ""
@@ -79,7 +85,27 @@ func sameName(a, b string) bool {
 // mayMean reports whether a row may mean the head by the name that it gives, as "Khải" or "Trần Văn Khai" may mean
 // Trần Văn Khải. That is no evidence by itself, but it does not contradict a number or a position.
 func mayMean(written, head string) bool {
-	return sameName(written, head) || kin.SimilarNames(written, head)
+	return sameName(written, head) || kin.SimilarNames(written, head) || isShortFor(written, head)
+}
+
+// isShortFor reports whether written has the given name of name, and before it only a title or the beginnings of
+// its other words. "Ông Khải" and "Tr. V. Khải" are short for Trần Văn Khải, but "Lê V. Khải" is not.
+func isShortFor(written, name string) bool {
+	short := strings.Fields(population.PlainNameKey(strings.ReplaceAll(written, ".", " ")))
+	full := strings.Fields(population.PlainNameKey(name))
+	if len(short) == 0 || len(full) == 0 || short[len(short)-1] != full[len(full)-1] {
+		return false
+	}
+
+	if slices.Contains([]string{"ong", "ba", "anh", "chi", "cu"}, short[0]) {
+		short = short[1:]
+	}
+	for _, beginning := range short {
+		if !slices.ContainsFunc(full, func(word string) bool { return strings.HasPrefix(word, beginning) }) {
+			return false
+		}
+	}
+	return true
 }
 
 // samePlace reports whether two rows may be in one area. A missing hamlet, area or former commune fits any.

@@ -14,7 +14,7 @@ import (
 type headFinder struct {
 	byLine    map[int]*headRow
 	byNumber  map[string][]*headRow
-	byName    map[string][]*headRow // by nameKey
+	byName    map[string][]*headRow // by the nameKey of her name, and of her alias
 	byAddress map[string][]*headRow
 
 	sheets  columnmap.Lines
@@ -41,6 +41,8 @@ type placement struct {
 	head  *headRow
 	held  Reason
 	named string // the head whom the row, or the one above it, names and who has no row
+
+	ownAddress bool // the row joins its head although it has another address
 }
 
 // maxCandidates bounds the search in a file with nonsense in a column. A row that has more is held.
@@ -97,7 +99,7 @@ func (a *assembly) newHeadFinder(p *columnmap.Plan) *headFinder {
 func (f *headFinder) orderAt(line int) *rowOrder {
 	sheet, _ := f.sheets.Locate(line)
 	if f.orders[sheet] == nil {
-		f.orders[sheet] = new(rowOrder)
+		f.orders[sheet] = &rowOrder{homes: make(map[string]bool)}
 	}
 	return f.orders[sheet]
 }
@@ -115,6 +117,9 @@ func (f *headFinder) addHead(h *headRow, listNamesHeads bool) {
 	}
 
 	f.byName[name] = append(f.byName[name], h)
+	if alias := nameKey(h.alias); alias != "" && alias != name {
+		f.byName[alias] = append(f.byName[alias], h)
+	}
 	if h.house != "" {
 		f.byNumber[h.house] = append(f.byNumber[h.house], h)
 	}
@@ -129,6 +134,14 @@ func (h *headRow) isSamePerson(o *headRow) bool {
 	sameHome := h.carried == o.carried && h.samePlace(o.clue) && h.house == o.house && h.address == o.address
 	return sameBirthday && sameHome && h.number == o.number && h.gone == o.gone && sameName(h.head, o.head)
 }
+
+// isCalled reports whether name is the head's name or her alias.
+func (h *headRow) isCalled(name string) bool {
+	return sameName(h.head, name) || h.alias != "" && sameName(h.alias, name)
+}
+
+// isNumbered reports whether h, which may be nil, has a household number. A list may write it in her row only.
+func (h *headRow) isNumbered() bool { return h != nil && h.house != "" }
 
 // isRelative reports whether x is the head's spouse or parent, or a child of the spouse, by the names in their rows.
 func (h *headRow) isRelative(x *columnmap.Person) bool {
@@ -171,6 +184,7 @@ func (f *headFinder) place(x *columnmap.Person, c clue) placement {
 	// A member without a name is refused, and must not take the rows below with her.
 	if x.Member.Name != "" || x.Member.Relation == population.RelHead {
 		f.above = at
+		f.above.ownAddress = false
 	}
 	if f.above.held != Contradicts {
 		f.settled = f.above
@@ -193,17 +207,28 @@ func (f *headFinder) placeHead(x *columnmap.Person) placement {
 
 // follow places a row in the household above it, unless it states another hamlet or address. Below a row that
 // is held, it is held too.
+//
+// Below a household's number, an address of the row's own is only reported. The next household would have
+// begun with a number, so the row is that of a member who lives elsewhere, such as a student.
 func follow(c clue, above placement) placement {
-	if h := above.head; h != nil && !(c.samePlace(h.clue) && c.mayShareAddress(h.clue)) {
+	h := above.head
+	switch {
+	case h == nil:
+		return above
+	case !c.samePlace(h.clue):
 		return placement{held: Contradicts}
+	case c.mayShareAddress(h.clue):
+		return above
+	case h.isNumbered():
+		return placement{head: h, ownAddress: true}
 	}
-	return above
+	return placement{held: Contradicts}
 }
 
 // placeByNumber places a member whose row has a household number. The number decides, unless several heads
 // have it or the row names the head of another household.
 func (f *headFinder) placeByNumber(x *columnmap.Person, c clue, above placement) placement {
-	isNamed := func(h *headRow) bool { return c.head == "" || mayMean(c.head, h.head) }
+	isNamed := func(h *headRow) bool { return c.head == "" || h.isCalled(c.head) || mayMean(c.head, h.head) }
 	if h := above.head; h != nil && h.house == c.house && c.samePlace(h.clue) && isNamed(h) {
 		return above
 	}
@@ -260,15 +285,17 @@ func (f *headFinder) placeByAddress(c clue, above placement) placement {
 	switch {
 	case len(living) == 0, slices.Contains(living, above.head):
 		return follow(c, above)
-	case len(living) == 1 && !aboveMayFit:
-		return placement{head: living[0]}
+	case len(living) > 1, aboveMayFit:
+		return placement{held: WhichHead}
+	case above.head.isNumbered(): // she may be a late row, or a spreadsheet counted up the address of the head above
+		return placement{held: Contradicts}
 	}
-	return placement{held: WhichHead}
+	return placement{head: living[0]}
 }
 
 // namedHeads returns the heads in the row's place who have the name that it gives.
 func (f *headFinder) namedHeads(c clue) []*headRow {
-	return filter(heads(f.byName[nameKey(c.head)], c), func(h *headRow) bool { return sameName(h.head, c.head) })
+	return filter(heads(f.byName[nameKey(c.head)], c), func(h *headRow) bool { return h.isCalled(c.head) })
 }
 
 // choose places x with one of the heads whom her row may mean. Six heads called Nguyễn Thị Lan are told apart by the

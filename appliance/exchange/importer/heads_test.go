@@ -35,6 +35,7 @@ func twoHamlets(n int) (rows []listedPerson) {
 			row := listedPerson{"home": fmt.Sprint(h), "name": name, "head": head, "relation": relation, "sex": sexes[i%2], "hamlet": hamlet,
 				"born":   fmt.Sprintf("%d/%02d/%d", 13+len(rows)%16, 1+len(rows)/16%12, year+[]int{0, 2, 24, 27, 31}[i]),
 				"number": fmt.Sprint(number), "address": fmt.Sprint(number, " Hùng Vương")}
+			row["head with title"] = map[string]string{"Nam": "Ông", "Nữ": "Bà"}[sexes[0]] + head[strings.LastIndex(head, " "):]
 			if i == 0 {
 				row["name"], row["number once"], row["head once"], row["address once"] = head, row["number"], head, row["address"]
 			} else {
@@ -63,6 +64,7 @@ var householdLayouts = []householdLayout{
 	{"Tên chủ hộ", "head once", false},
 	{"Tên chủ hộ;Quan hệ", "head;relation", false},
 	{"Tên chủ hộ;Quan hệ", "head once;relation", false},
+	{"Tên chủ hộ;Quan hệ", "head with title;relation", false},
 	{"Tên chủ hộ;Địa chỉ", "head;address", true},
 	{"Tên chủ hộ;Quan hệ;Địa chỉ", "members' head;relation;address", true},
 	{"Quan hệ;Địa chỉ", "relation;address", true},
@@ -163,6 +165,11 @@ func TestRowNamesItsHousehold(t *testing.T) {
 		{"head has no row", khai + child("Vũ Văn Sơn", "") + "Đông;;Vũ Thị Na;Con;;\n", "[2] 3 head_not_listed 4 head_not_listed"},
 		{"head differs by a tone", khai + lan + child("Trần Văn Khái", ""), "[2][3] 4 head_not_listed"},
 		{"given name of the head above", khai + child("Khải", ""), "[2 3]"},
+		{"title and given name of the head above", khai + child("Ông Khải", ""), "[2 3]"},
+		{"initials of the head above", khai + child("Tr. V. Khải", ""), "[2 3]"},
+		{"initials of another man", khai + child("Lê V. Khải", ""), "[2] 3 head_not_listed"},
+		{"head's own row calls him so", "Đông;;Trần Văn Khải;Chủ hộ;Ông Tư;\n" + lan + child("Ông Tư", ""), "[2 4][3]"},
+		{"address of another head below a number", numbered("1", khai) + child("", "Số 2") + numbered("2", lan), "[2][4] 3 contradicts_household"},
 		{"ditto marks", khai + child("nt", "như trên"), "[2 3]"},
 		{"address of nobody", khai + child("", "Số 9") + "Đông;;Vũ Thị Na;Con;;Số 1, Đông\n", "[2 4] 3 contradicts_household"},
 		{"number and head disagree", numbered("1", khai) + numbered("2", lan) + numbered("2", child("Trần Văn Khải", "")), "[2][3] 4 contradicts_household"},
@@ -179,6 +186,35 @@ func TestRowNamesItsHousehold(t *testing.T) {
 		if got != c.want {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
+	}
+}
+
+func TestMembersWhoLiveElsewhere(t *testing.T) {
+	rows := twoHamlets(24)
+	var students []int
+	for i := 1; i < len(rows); i++ {
+		if rows[i]["relation"] == "Con" && rows[i-1]["relation"] != "Con" {
+			rows[i]["address once"] = "Ký túc xá Đại học Huế"
+			students = append(students, i+2)
+		}
+	}
+
+	layout := householdLayout{headings: "Hộ số;Quan hệ;Địa chỉ", columns: "number once;relation;address once"}
+	b := newestStation(t).assemble(layout.file(rows))
+	if held := checkHouseholds(t, "students", b, rows); held > 0 {
+		t.Errorf("got %d held rows, want none", held)
+	}
+
+	var reported []int
+	for _, h := range b.Households {
+		for _, l := range h.Lost {
+			if l.Reason == importer.OwnAddress {
+				reported = append(reported, l.Line)
+			}
+		}
+	}
+	if !slices.Equal(reported, students) {
+		t.Errorf("got own_address on the lines %v, want %v", reported, students)
 	}
 }
 

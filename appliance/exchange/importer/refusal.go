@@ -57,6 +57,7 @@ const (
 	NotMarried    Reason = "not_married"
 	StillInBook   Reason = "still_in_book"
 	JoinedAbove   Reason = "joined_above"
+	OwnAddress    Reason = "own_address"
 	OtherHead     Reason = "other_head"
 	NewBirth      Reason = "birth"
 	Waiting       Reason = "waiting"

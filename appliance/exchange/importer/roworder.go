@@ -16,13 +16,15 @@ type rowOrder struct {
 	misfits        int // members who do not fit the rows above them
 	silent         int // members whose rows have no number, head or address of a house
 
-	trends                    [sortKeys]trend
-	byHead                    trend
-	numbers, names, addresses runs
+	trends         [sortKeys]trend
+	byHead         trend
+	numbers, names runs
+	homes          map[string]bool // the addresses of the heads so far
 
 	hamlet    string // the last one stated
 	area      uint32
 	head      population.Member // of the last head's row
+	address   string            // the last one in a head's row
 	hasSpouse bool              // her spouse has been listed
 }
 
@@ -36,14 +38,18 @@ func (o *rowOrder) add(x *columnmap.Person, c clue) {
 	leavesHamlet := c.hamlet != "" && o.hamlet != "" && c.hamlet != o.hamlet
 	o.hamlet, o.area = cmp.Or(c.hamlet, o.hamlet), cmp.Or(c.area, o.area)
 	numberIsBack := o.numbers.resumes(c.house, o.hamlet, o.area)
-	nameIsBack := o.names.resumes(nameKey(c.head), "", 0)
-	addressIsBack := o.addresses.resumes(c.address, "", 0)
+	nameIsBack := o.names.resumes(nameKey(cmp.Or(c.alias, c.head)), "", 0)
+	// Only a head's address counts, because the students of many households may have that of one dormitory.
+	addressIsBack := o.homes[c.address] && c.address != o.address
 
 	// A list without relations has no heads, but each new number begins a household.
 	beginsNumber := m.Relation == 0 && c.head == "" && c.house != "" && o.numbers.isNew
 	if m.Relation == population.RelHead || beginsNumber {
 		o.heads++
 		o.head, o.hasSpouse = *m, false
+		if c.address != "" {
+			o.address, o.homes[c.address] = c.address, true
+		}
 		return
 	}
 
