@@ -101,3 +101,30 @@ func TestWivesOfAnUnlistedAreaAreUnknown(t *testing.T) {
 		})
 	}
 }
+
+func TestRemarkSaysWhetherTheUnknownAreIncluded(t *testing.T) {
+	b := newBook(t, 7)
+	b.write(slices.Concat(areaOfCouples(1), areaOfCouples(2), coilsInUse(1, 20, "2026-10"))...)
+	b.view(func(v *register.View) {
+		quarter := report.QuarterOf(month("2026-12"))
+		r := reportOf(t, v, quarter)
+		layout := must(report.LayoutOf(v, quarter))
+		packed := report.Pack(r)
+		earlier := report.Pack(must(report.ComputeAfter(v, quarter, layout, nil, report.CountingLevel-1)))
+
+		for _, tt := range []struct {
+			name       string
+			report     *report.Report
+			code, want string
+		}{
+			{"users", r, "18", "chưa rõ 30"},
+			{"the others", r, "19", "trong đó chưa rõ 30"},
+			{"a new edition", must(packed.Unpack(layout)), "19", "trong đó chưa rõ 30"},
+			{"an edition of earlier rules", must(earlier.Unpack(layout)), "19", "chưa rõ 30"},
+		} {
+			if got := rowByCode(t, tt.report, tt.code).Remark(); got != tt.want {
+				t.Errorf("%s: got the remark %q, want %q", tt.name, got, tt.want)
+			}
+		}
+	})
+}

@@ -40,10 +40,21 @@ func (r Row) Remark() string {
 	if r.Paper != 0 {
 		parts = append(parts, "báo cáo giấy "+FormatNumber(r.Paper))
 	}
-	if r.Unclassified != 0 {
+	switch {
+	case r.MayOvercount() && !r.shortRemark:
+		parts = append(parts, "trong đó chưa rõ "+FormatNumber(r.Unclassified))
+	case r.Unclassified != 0:
 		parts = append(parts, "chưa rõ "+FormatNumber(r.Unclassified))
 	}
 	return strings.Join(parts, "; ")
+}
+
+// keepRemarksOf makes r's rows print the remarks of a counting version, so that an edition prints as it was sent.
+// Up to markedVersion, a remark did not say that the value includes the unclassified persons.
+func (r *Report) keepRemarksOf(version int) {
+	for i := range r.Rows {
+		r.Rows[i].shortRemark = version <= markedVersion && r.Rows[i].MayOvercount()
+	}
 }
 
 // markUnreported sets r.Unreported.

@@ -68,6 +68,8 @@ type Row struct {
 	Unclassified int    `json:"unclassified,omitempty"` // persons who may or may not belong in the row
 	Lacks        string `json:"lacks,omitempty"`        // their missing facts, such as "sex,born"; see gapNames
 	Unknown      bool   `json:"unknown,omitempty"`      // the row has only unclassified persons: Value is 0 and prints blank
+
+	shortRemark bool // see Report.keepRemarksOf
 }
 
 // markUnknown sets r.Unknown from the counts.
@@ -229,6 +231,7 @@ func (r *Report) finishRows(v *register.View, o register.Opening, layout Layout,
 	for i := range r.Rows {
 		r.Rows[i].markUnknown()
 	}
+	r.keepRemarksOf(r.countedUnder())
 }
 
 // unitOf returns the commune code of the open areas, or "" if they have none or several.

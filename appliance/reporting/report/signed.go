@@ -207,15 +207,20 @@ func fromSigned(v *register.View, k *population.StoredReport, layout Layout, uni
 	for _, row := range k.Rows {
 		values[row.Code] = row.Values
 	}
-	r.setVersion(statedVersion)
-	if version := values[countingRow]; len(version) > 0 {
-		r.setVersion(int(version[0]))
-	}
+	r.setVersion(versionIn(values))
 	r.fill(layout, values, func(row Row) []int64 { return values[row.Code] })
 	if err := r.Check(); err != nil {
 		return nil, fmt.Errorf("%w: entry %d: %w", ErrSigned, k.Seq, err)
 	}
 	return r, v.Err()
+}
+
+// versionIn returns the counting version of a report's stored values.
+func versionIn(values map[string][]int64) int {
+	if version := values[countingRow]; len(version) > 0 {
+		return int(version[0])
+	}
+	return statedVersion
 }
 
 // fill sets the rows, balance, ages and households of r from stored values. ofRow returns those of a row.
@@ -227,6 +232,8 @@ func (r *Report) fill(layout Layout, values map[string][]int64, ofRow func(Row) 
 		}
 		r.Rows = append(r.Rows, row)
 	}
+	r.keepRemarksOf(versionIn(values))
+
 	for what := range balanceTerms {
 		a := what.info()
 		if n, ok := values[balanceRow+a.name]; ok {
