@@ -98,19 +98,36 @@ func TestCarriedRunningTotals(t *testing.T) {
 	b.Post("/so-lieu-truoc", url.Values{"so.2026-01.4": {"22"}}).MustContain("lấy từ số lũy kế", "không bằng 22 trẻ sinh")
 }
 
+// uploadWithoutPeriod uploads a form of 3 births that names no period, and chooses period with it.
+func uploadWithoutPeriod(b *pagetest.Browser, period string) pagetest.Response {
+	const part = "--x\r\nContent-Disposition: form-data; %s\r\n\r\n%s\r\n"
+	body := fmt.Sprintf(part, `name="ky"`, period) + fmt.Sprintf(part, `name="tep"; filename="a.csv"`, monthlyForm("", 3, 2, 1, 9)) + "--x--\r\n"
+	return b.PostBody("/so-lieu-truoc/tep", "multipart/form-data; boundary=x", strings.NewReader(body))
+}
+
 func TestOneFileForTwoPeriodsInTwoTabs(t *testing.T) {
 	b := totalsClerk(t)
-	uploadFor := func(period string) pagetest.Response {
-		const part = "--x\r\nContent-Disposition: form-data; %s\r\n\r\n%s\r\n"
-		body := fmt.Sprintf(part, `name="ky"`, period) + fmt.Sprintf(part, `name="tep"; filename="a.csv"`, monthlyForm("", 3, 2, 1, 9)) + "--x--\r\n"
-		return b.PostBody("/so-lieu-truoc/tep", "multipart/form-data; boundary=x", strings.NewReader(body))
-	}
+	january := uploadWithoutPeriod(b, "2026-01")
+	february := uploadWithoutPeriod(b, "2026-02")
 
-	january := uploadFor("2026-01")
-	uploadFor("2026-02")
 	submitTotals(b, january).MustContain("Đã lưu")
 	reportHas(b, "2026-01", "row 1", "3")
 	reportHas(b, "2026-02", "row 1", "")
+
+	// Saving in one tab leaves the other its file.
+	submitTotals(b, february, "doc-lai", "1").Is(http.StatusOK).MustContain(`name="so.2026-02.4" value="3"`)
+}
+
+func TestUploadKeepsItsPeriodForAScript(t *testing.T) {
+	b := totalsClerk(t)
+	hidden := uploadWithoutPeriod(b, "2026-01").HiddenFields()
+
+	form := url.Values{"lan-tai": hidden["lan-tai"], "da-dien": hidden["da-dien"]}
+	for row, value := range map[string]string{"4": "3", "4.1": "2", "4.2": "1"} {
+		form.Set("so.2026-01."+row, value)
+	}
+	b.Post("/so-lieu-truoc", form).MustContain("Đã lưu")
+	reportHas(b, "2026-01", "row 1", "3")
 }
 
 func TestCarriedDashes(t *testing.T) {

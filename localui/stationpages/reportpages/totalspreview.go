@@ -3,6 +3,7 @@ package reportpages
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"maps"
 	"net/http"
 	"net/url"
@@ -18,7 +19,6 @@ import (
 // totalsPreview shows what was read from the files, above the table that they fill.
 type totalsPreview struct {
 	ID, Proposal        string
-	Period              string            // chosen with the upload, or ""
 	Faults              []localui.Refusal // of whole files
 	Unclear, Understood []totalsSheetView
 	Lines               []totalsLinesView
@@ -63,7 +63,10 @@ func (s *Pages) totalsFilePost(w http.ResponseWriter, r *http.Request, v *localu
 		return s.refuseTotalsFiles(w, r, v, errTooManyReports, totalsInput{})
 	}
 
-	f, err := s.fillTotals(v.Localizer, g, newTotalsUpload(form, form.Fields.Get("ky")), nil)
+	// Two tabs may show one file for January and for February. Those are two uploads.
+	form.Digest += fmt.Sprintf("%x", chosenPeriod(form).String())
+
+	f, err := s.fillTotals(v.Localizer, g, newTotalsUpload(form), nil)
 	if err != nil {
 		return s.refuseTotalsFiles(w, r, v, err, totalsInput{})
 	}
@@ -189,9 +192,6 @@ func (r *fileReport) rank() int {
 
 func (f *totalsFill) preview() *totalsPreview {
 	p := &totalsPreview{ID: f.upload.id, Proposal: f.proposal(), Dashes: f.dashes, DashIsZero: f.dashIsZero(), Skipped: f.skipped}
-	if f.upload.period.To != 0 {
-		p.Period = f.upload.period.String()
-	}
 	p.Unclear, p.Understood = f.files.views(f.w.Lang)
 	p.Lines = f.files.lineViews(f.w.Lang, f.answers)
 	p.Reports = slices.SortedStableFunc(slices.Values(f.reports), func(a, b *fileReport) int { return cmp.Compare(a.rank(), b.rank()) })

@@ -17,18 +17,21 @@ type totalsUpload struct {
 	files  []formtotals.File
 }
 
-// newTotalsUpload returns the files of form. period is the one that the user chose with them, or "".
-func newTotalsUpload(form localui.UploadForm, period string) *totalsUpload {
-	u := &totalsUpload{id: form.Digest}
-	u.period, _ = report.ParseMonths(period) // if zero, the file must name the period
+func newTotalsUpload(form localui.UploadForm) *totalsUpload {
+	u := &totalsUpload{id: form.Digest, period: chosenPeriod(form)}
 	for _, f := range form.Files {
 		u.files = append(u.files, formtotals.File{Name: fmt.Sprintf("%.200s", f.Name), Data: f.Data})
 	}
 	return u
 }
 
+// chosenPeriod returns the period that the user chose with the files. If it is zero, each file must name its own.
+func chosenPeriod(form localui.UploadForm) report.Months {
+	period, _ := report.ParseMonths(form.Fields.Get("ky"))
+	return period
+}
+
 // findTotalsUpload returns the upload whose preview has sent answers, or nil if there is none or it is lost.
-// The period comes with the answers, because two tabs may show one file for two periods.
 func (s *Pages) findTotalsUpload(v *localui.Visit, answers url.Values) (*totalsUpload, error) {
 	form, err := s.totalsUploads.Find(v, answers.Get("lan-tai"))
 	if errors.Is(err, localui.ErrUploadGone) {
@@ -37,5 +40,5 @@ func (s *Pages) findTotalsUpload(v *localui.Visit, answers url.Values) (*totalsU
 	if err != nil {
 		return nil, err
 	}
-	return newTotalsUpload(form, answers.Get("ky-tep")), nil
+	return newTotalsUpload(form), nil
 }
