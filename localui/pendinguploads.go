@@ -20,7 +20,7 @@ var ErrUploadGone = errors.New("the uploaded files are not kept")
 // The limits of one PendingUploads in memory.
 const (
 	maxPending      = 16
-	maxPendingBytes = 2 * (64<<20 + MaxBody) // two users can each preview the largest upload
+	maxPendingBytes = 64<<20 + MaxBody // the largest upload with its fields; a station's PC may have only 2 GB
 )
 
 // PendingUploads keeps the files of previews, so that the user need not send them again with each answer.

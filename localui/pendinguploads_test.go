@@ -7,6 +7,7 @@ import (
 	"mime/multipart"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
@@ -137,4 +138,36 @@ func TestPendingUploadsAreForgotten(t *testing.T) {
 		time.Sleep(2 * time.Hour)
 		wantKept("after a day", 2, false)
 	})
+}
+
+func TestPendingUploadsHoldAtMost64MB(t *testing.T) {
+	var store localui.PendingUploads
+	lan := visitOf("lan")
+	data := make([]byte, 64<<20)
+	for _, step := range []struct {
+		digest   string
+		size     int
+		wantKept string
+	}{
+		{"a", 32 << 20, "a"},
+		{"b", 32 << 20, "ab"},
+		{"c", 1 << 20, "bc"},
+		{"d", 64 << 20, "d"}, // the largest upload fits alone
+	} {
+		form := localui.UploadForm{Digest: step.digest, Files: []localui.UploadedFile{{Data: data[:step.size]}}}
+		form.Fields = url.Values{"ngay": {"01/07/2025"}}
+		if err := store.Keep(lan, form); err != nil {
+			t.Fatal(err)
+		}
+
+		kept := ""
+		for _, digest := range []string{"a", "b", "c", "d"} {
+			if _, err := store.Find(lan, digest); err == nil {
+				kept += digest
+			}
+		}
+		if kept != step.wantKept {
+			t.Errorf("after upload %s: got %q kept, want %q", step.digest, kept, step.wantKept)
+		}
+	}
 }

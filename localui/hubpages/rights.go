@@ -105,9 +105,6 @@ func (h *hubPages) callPage(c *pageCall, outer *http.Request, v *localui.Visit, 
 	for n := 1; n < nation.MaxAttempts && mayRetry(); n++ {
 		err = page(c, r, v)
 	}
-	if r.MultipartForm != nil {
-		_ = r.MultipartForm.RemoveAll() // net/http cleans up only the original request
-	}
 	succeeded := err == nil && c.status < http.StatusBadRequest
 	isChange := r.Method == http.MethodPost && c.right == manage
 	if succeeded && isChange && !c.recorded {

@@ -10,11 +10,17 @@ import (
 	"tramxa/replication/province/paperentry"
 )
 
+// maxAnswerBytes limits the answers that come with the files; see firstAnswers.
+const maxAnswerBytes = 1 << 20
+
 // upload shows the preview of the chosen files.
 func (p *Pages) upload(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	u, err := localui.ReadUploadForm(r)
 	if err != nil {
 		return p.refuse(w, r, v, http.StatusUnprocessableEntity, err)
+	}
+	if len(u.Fields.Get("tra-loi")) > maxAnswerBytes {
+		return localui.ErrTooLarge
 	}
 	if len(u.Files) > paperentry.MaxReports {
 		return p.refuse(w, r, v, http.StatusUnprocessableEntity, paperentry.ErrTooMany)

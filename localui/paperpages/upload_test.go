@@ -6,6 +6,8 @@ import (
 	"bytes"
 	"fmt"
 	"maps"
+	"mime/multipart"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -190,6 +192,17 @@ func TestUploadLimit(t *testing.T) {
 	if got := localui.UploadLimit("/bao-cao-giay/tep"); got != paperentry.MaxBytes {
 		t.Errorf("got the limit %d, want %d", got, paperentry.MaxBytes)
 	}
+}
+
+func TestUploadRefusesOversizedAnswers(t *testing.T) {
+	c := newClerk(t, provincetest.Empty(t, 1, january))
+	var body bytes.Buffer
+	form := multipart.NewWriter(&body)
+	must(0, form.WriteField("tra-loi", strings.Repeat("a", 1<<20+1)))
+	must(must(form.CreateFormFile("tep", "99001 T3 2026.csv")).Write([]byte("STT,Số lượng\n1,7\n")))
+	must(0, form.Close())
+
+	c.check(must(c.client.Post(c.site+"/bao-cao-giay/tep", form.FormDataContentType(), &body)), http.StatusRequestEntityTooLarge, nil)
 }
 
 func TestUploadAFormerCommune(t *testing.T) {
