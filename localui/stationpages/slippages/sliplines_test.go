@@ -162,14 +162,15 @@ func TestSpouseByName(t *testing.T) {
 	const onlyHanh = "Võ Thị Hạnh, 31 tuổi"
 	press(b, marry(1, "vo thi hanh").MustContain("Là ai?"), onlyHanh).MustContain("Vợ/chồng là " + onlyHanh)
 	marry(6, "Lê Văn Một").MustContain("Vợ/chồng là Lê Văn Một") // her collaborator reports it too, and his record names her
-	press(b, marry(2, "Võ Thị Lan").MustContain("Là ai?", "Thôn 1, hộ 1-7, là chủ hộ"), "hộ 1-8")
+	mistaken := press(b, marry(2, "Võ Thị Lan").MustContain("Là ai?", "Thôn 1, hộ 1-7, là chủ hộ"), "hộ 1-7")
+	press(b, press(b, mistaken, "Chọn lại"), "hộ 1-8")
 	press(b, marry(3, "Đỗ Mai").MustContain("Là ai?", "Đỗ Thị Mai"), "không có trong sổ")
 	b.Post(at, pagetest.SlipRow("4", "in", "ho", "4", "member.name", "Nay Thị Xuân", "member.sex", "female", "member.born", "1995", "member.relation", "8", "member.marital", "1", "date", "10"))
 	marry(4, "Nay Thị Xuân")
 	// This bride comes from another commune, as a wife, and has a namesake here.
 	b.Post(at, pagetest.SlipRow("4", "wife", "ho", "10", "member.name", "Đỗ Thị Mai", "member.sex", "female", "member.born", "1996", "member.relation", "2", "member.marital", "2", "date", "18"))
 	marry(10, "Đỗ Thị Mai")
-	b.ApproveSlip(at).MustContain("Đã duyệt")
+	b.ApproveSlip(at).MustContain("Đã duyệt", "Vợ/chồng là Võ Thị Lan, 29 tuổi")
 	w.View(func(v *register.View) {
 		for i, want := range []population.ID{hanh, lan, 0, v.PersonsByName("nay thi xuan")[0]} {
 			if p := v.Person(men[i]); p.Spouse != want || p.Marital != population.Married {

@@ -179,6 +179,41 @@ func (sv slipView) otherCommune(r slip.Row) []rowNote {
 	return []rowNote{{"waits", note}}
 }
 
+// aboutSpouse returns a note that says whom a row's spouse is taken for, with the buttons that change it. spouse is nil
+// if the row means nobody in the register.
+func (sv slipView) aboutSpouse(r slip.Row, spouse *population.Person) []rowNote {
+	var note pagekit.Finding
+	answer := strings.Join(r.Values[slipentry.ColSpouse], "")
+	switch {
+	case spouse != nil:
+		note.Text = sv.Text("slip.spouse", "who", sv.candidate(spouse.ID))
+	case answer == slipentry.Outside:
+		note.Text = sv.Text("slip.outside")
+	case slipentry.IsSpouseFromElsewhere(r):
+		note.Text = sv.Text("slip.spouse_elsewhere")
+	default:
+		return nil
+	}
+
+	if answer != "" {
+		note.Returns = append(note.Returns, pagekit.AnswerButton{Name: slipentry.ColSpouse, Label: sv.Text("slip.ask_again")})
+	}
+	if spouse != nil {
+		note.Returns = append(note.Returns, sv.outside())
+	}
+	return []rowNote{{"waits", note}}
+}
+
+// recordedSpouse returns a note that tells the spouse of an approved wedding from her namesakes.
+func (sv slipView) recordedSpouse(entries []population.Entry) []rowNote {
+	for _, e := range entries {
+		if m, ok := e.(population.Marriage); ok && sv.view.Person(m.B) != nil {
+			return []rowNote{{"waits", pagekit.Finding{Text: sv.Text("slip.spouse", "who", sv.candidate(m.B))}}}
+		}
+	}
+	return nil
+}
+
 func (sv slipView) outside() pagekit.AnswerButton {
 	return pagekit.AnswerButton{Name: slipentry.ColSpouse, Value: slipentry.Outside, Label: sv.Text("slip.outside")}
 }

@@ -111,7 +111,7 @@ func (sv slipView) row(r slip.Row) slipRow {
 		case annulled > 0:
 			row.Annulled = sv.Text("slip.annulled")
 		}
-		row.Doubts = slices.Concat(sv.unanswered(written), sv.married(written))
+		row.Doubts = slices.Concat(sv.unanswered(written), sv.recordedSpouse(written), sv.married(written))
 		if annulled == 0 && !slices.ContainsFunc(written, func(e population.Entry) bool { return !register.IsSecondary(e) }) {
 			if read := sv.book.Parse(sv.now.Key, r); read.Recorded {
 				// The order that the page proposed for the row counted the recorded child as an elder one.
@@ -196,18 +196,12 @@ func (sv slipView) notes(r slip.Row, j slipentry.CheckedRow) (out []rowNote) {
 			add("waits", text)
 			continue
 		}
-		if c, ok := j.Table().Column(f.Column); ok {
+		if c, ok := j.Table().Column(f.Column); ok && f.Asks != slipentry.ColSpouse { // that question names its subject
 			text = sv.label(c) + ": " + text
 		}
 		out = append(out, rowNote{"hard", pagekit.Finding{Text: text, Returns: sv.answers(r, f)}})
 	}
-	if p := j.Spouse; p != nil {
-		out = append(out, rowNote{"waits", pagekit.Finding{Text: sv.Text("slip.spouse", "who", sv.candidate(p.ID)), Returns: []pagekit.AnswerButton{sv.outside()}}})
-	} else if slices.Equal(r.Values[slipentry.ColSpouse], []string{slipentry.Outside}) {
-		out = append(out, rowNote{"waits", pagekit.Finding{Text: sv.Text("slip.outside"), Returns: []pagekit.AnswerButton{{Name: slipentry.ColSpouse, Value: "", Label: sv.Text("slip.ask_again")}}}})
-	} else if slipentry.IsSpouseFromElsewhere(r) {
-		add("waits", sv.Text("slip.spouse_elsewhere"))
-	}
+	out = append(out, sv.aboutSpouse(r, j.Spouse)...)
 	if diskspace.IsFull(j.Unchecked) { // the row itself may be right
 		add("waits", sv.Text("slip.unchecked_disk"))
 	} else if j.Unchecked != nil {
