@@ -81,6 +81,18 @@ func codeSet(key string, from, to int, vi, en string) choice {
 	return c
 }
 
+// usualResidents is the key of the persons whom reports count as the population (thực tế thường trú).
+const usualResidents = "usual"
+
+// usualResidence returns the choice for usualResidents. Like reports, it also takes a person whose residence is
+// unknown, such as everybody from a list without that column; see Field.verdicts.
+func usualResidence() choice {
+	c := option(usualResidents, int(population.ResPresent), "Thực tế thường trú", "Usual residents")
+	c.codes = append(c.codes, int(population.ResAway), int(population.ResLongTerm))
+	c.set = true
+	return c.saying("thực tế thường trú (như báo cáo)", "who are usual residents (as in reports)")
+}
+
 func oneOf(code string, label i18n.Text, choices ...choice) Field {
 	return Field{Code: code, Label: label, Kind: Choice, choices: choices}
 }
@@ -271,6 +283,9 @@ func newCatalog() map[Subject][]*Field {
 			{Code: "year", Label: text("Năm", "Year"), Kind: Time},
 		}, local(insured), local(children...), personDetails(), eventDetails(ethnicity), places),
 	}
+	residence := slices.IndexFunc(all[Persons], func(f Field) bool { return f.Code == "residence" })
+	all[Persons][residence].choices = []choice{usualResidence()}
+
 	fields := make(map[Subject][]*Field)
 	for s, list := range all {
 		list = append(list, textFields(s)...)

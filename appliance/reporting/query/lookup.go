@@ -25,7 +25,8 @@ func (f *Field) verdicts(keys []string) []verdict {
 	table := make([]verdict, f.rawSize())
 	table[rawUnknown] = undecided
 	wantsUnknown := slices.Contains(keys, Unknown)
-	if wantsUnknown {
+	wantsResidents := f.list == codelist.Residence && slices.Contains(keys, usualResidents)
+	if wantsUnknown || wantsResidents {
 		table[rawUnknown] = pass
 	}
 	if slices.Contains(keys, NotApplicable) {

@@ -285,6 +285,7 @@ func (r *phraseReader) question() (Question, error) {
 		r.misread = r.misread || slices.Contains(p["ask"], "figure") // their number is not that of the households
 	}
 	p["subject"] = slices.Compact(p["subject"])
+	dropImpliedResidence(p)
 	if p.Has("event") {
 		rename("age-years", "age")
 	}
@@ -304,6 +305,21 @@ func (r *phraseReader) question() (Question, error) {
 		_, _, err = q.Months(r.today)
 	}
 	return q, err
+}
+
+// dropImpliedResidence removes the condition "thường trú" from p where the rest of the request implies it. Households and
+// events are always those of usual residents. "Thường trú tạm vắng" means those who are away, not them and all the others.
+func dropImpliedResidence(p url.Values) {
+	countsPersons := cmp.Or(p.Get("subject"), string(Persons)) == string(Persons)
+	asksAway := slices.Contains(p["residence"], strconv.Itoa(int(population.ResAway)))
+	if countsPersons && !asksAway {
+		return
+	}
+
+	p["residence"] = slices.DeleteFunc(p["residence"], func(key string) bool { return key == usualResidents })
+	if len(p["residence"]) == 0 {
+		p.Del("residence")
+	}
 }
 
 // describesMember reports whether a parameter in a request for households is about a member other than the head.

@@ -100,6 +100,10 @@ func newPlan(ctx context.Context, src Source, q Question, byArea bool) (*plan, e
 		return nil, err
 	}
 	for i, filter := range p.q.Filters {
+		if filter.selectsPopulation() {
+			continue
+		}
+
 		f := FieldOf(p.q.Subject, filter.Field)
 		if f.Kind == Text { // these come last, so they read only the rows that pass the other filters
 			p.texts = p.register.Whole()
@@ -160,6 +164,12 @@ func (p *plan) axisOf(g Group) (*axis, []int32) {
 // uses reports whether the plan reads any of the fields.
 func (p *plan) uses(codes ...string) bool {
 	return slices.ContainsFunc(p.reads, func(f *Field) bool { return slices.Contains(codes, f.Code) })
+}
+
+// selectsPopulation reports whether f asks for the usual residents and nobody else. A question counts them anyway, so
+// their codes need no test. A test would lose a lodger in the months before his stay was found to be a long one.
+func (f Filter) selectsPopulation() bool {
+	return f.Field == "residence" && slices.Equal(f.Values, []string{usualResidents})
 }
 
 // countsVisitors reports whether the question asks for persons who are not usual residents.
