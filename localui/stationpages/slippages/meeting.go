@@ -96,7 +96,7 @@ func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.V
 			}
 			sh := meetingSheet{Area: v.AreaName(a), Taken: taken[a.ID]}
 			sh.Doubles = describeDuplicates(v.Localizer, book, lists.DuplicatesIn(a.ID))
-			sh.By = pagekit.CollaboratorName(book, a.ID, month.Last())
+			sh.By = pagekit.CollaboratorName(book, a.ID, month.Next().Last())                // who makes the visits; after a handover, not who wrote the slip
 			if current, err := s.Slips.Get(slip.Key{Area: a.ID, Month: month}); err == nil { // the slip list reports errors
 				sh.setSlip(v.Localizer, current)
 			}

@@ -115,13 +115,17 @@ func isConsequence(book *register.View, l population.LiveEntry) bool {
 	})
 }
 
-// subjectNames lists all persons whom e concerns.
+// subjectNames lists all persons whom e concerns, with a bride or groom who is not in the book.
 func subjectNames(book *register.View, e population.Entry) string {
 	var names []string
 	for _, id := range population.Subjects(e) {
 		if p := book.Person(id); p != nil {
 			names = append(names, p.Name)
 		}
+	}
+
+	if wedding, ok := e.(population.Marriage); ok && wedding.B == 0 && wedding.OtherName != "" {
+		names = append(names, wedding.OtherName)
 	}
 	return strings.Join(names, ", ")
 }

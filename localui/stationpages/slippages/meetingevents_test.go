@@ -15,7 +15,7 @@ import (
 
 var (
 	takenList = regexp.MustCompile(`(?s)<h3>Đã vào sổ.*?<h3>`)
-	takenLine = regexp.MustCompile(`<li><span class="mono">(.*?)</span>(.*?)</li>`)
+	takenLine = regexp.MustCompile(`<li>(.*?)</li>`)
 )
 
 // wantEvents compares the events on the sheet of area n, printed alone and with the other areas, with want.
@@ -30,7 +30,7 @@ func wantEvents(b *pagetest.Browser, month string, n uint32, want ...string) {
 	for how, list := range lists {
 		var got []string
 		for _, m := range takenLine.FindAllStringSubmatch(list, -1) {
-			got = append(got, html.UnescapeString(m[1]+m[2]))
+			got = append(got, html.UnescapeString(m[1]))
 		}
 		if !slices.Equal(got, want) {
 			w.T.Errorf("area %d, %s: got\n%s\nwant\n%s", n, how, strings.Join(got, "\n"), strings.Join(want, "\n"))
@@ -71,21 +71,23 @@ func TestMeetingSheetNamesEachEvent(t *testing.T) {
 	act(population.Marriage{A: ids["Lê Văn Phúc"], B: far[1], Date: feb(12)})
 	act(population.MoveInside{From: ids["hộ 9"], Into: far[0], Persons: []population.MemberRelation{{Person: ids["Phạm Thị Mai"], Relation: population.RelOther}}, Date: feb(14)})
 	act(population.InformationChanged{Person: ids["Nguyễn Thị Chi"], Changed: []population.Field{population.FieldEducation}, To: population.Facts{Education: 3}, Date: feb(15)})
+	act(population.Marriage{A: ids["Lê Văn Hùng"], OtherName: "Vũ Thị Xa", Date: feb(16)})
 	mistake := act(population.Death{Person: ids["Lê Văn Hùng"], Date: feb(20)})
 	act(population.Annulment{First: mistake[0], Last: mistake[0]})
 
 	wantEvents(b, "2027-01", 1)
 	wantEvents(b, "2027-02", 1,
-		"7 Hoàng Thị Lý: Chết 08/02/2027",
-		"7 Lê Văn Phúc, Siu Thị Na: Kết hôn 12/02/2027",
-		"9 Phạm Văn Bảy: Chết 05/02/2027",
-		"9 Phạm Thị Mai: Chuyển trong xã 14/02/2027",
-		"12 Nguyễn Văn Cả: Sinh 03/02/2027",
-		"12 Nguyễn Văn Hai: Sinh 03/02/2027",
-		"12 Nguyễn Thị Chi: Đổi thông tin 15/02/2027")
+		"Hộ 7 · Hoàng Thị Lý: Chết 08/02/2027",
+		"Hộ 7 · Lê Văn Phúc, Siu Thị Na: Kết hôn 12/02/2027",
+		"Hộ 7 · Lê Văn Hùng, Vũ Thị Xa: Kết hôn 16/02/2027",
+		"Hộ 9 · Phạm Văn Bảy: Chết 05/02/2027",
+		"Hộ 9 · Phạm Thị Mai: Chuyển trong xã 14/02/2027",
+		"Hộ 12 · Nguyễn Văn Cả: Sinh 03/02/2027",
+		"Hộ 12 · Nguyễn Văn Hai: Sinh 03/02/2027",
+		"Hộ 12 · Nguyễn Thị Chi: Đổi thông tin 15/02/2027")
 	wantEvents(b, "2027-02", 2,
-		"30 Lê Văn Phúc, Siu Thị Na: Kết hôn 12/02/2027",
-		"30 Phạm Thị Mai: Chuyển trong xã 14/02/2027")
+		"Hộ 30 · Lê Văn Phúc, Siu Thị Na: Kết hôn 12/02/2027",
+		"Hộ 30 · Phạm Thị Mai: Chuyển trong xã 14/02/2027")
 }
 
 func TestMeetingSheetOmitsImports(t *testing.T) {
@@ -113,5 +115,15 @@ Lê Văn Hùng;Nam;06/05/1998;15/03/2027
 
 	wantEvents(b, "2027-01", 1)
 	wantEvents(b, "2027-02", 1)
-	wantEvents(b, "2027-03", 1, "7 Lê Văn Hùng: Chết 15/03/2027")
+	wantEvents(b, "2027-03", 1, "Hộ 7 · Lê Văn Hùng: Chết 15/03/2027")
+}
+
+func TestMeetingSheetGoesToTheSuccessor(t *testing.T) {
+	w := withCollaborator(pagetest.New(t, pagetest.WithSlips).WithUsers())
+	w.MustRecord(1, population.UserCreated{Login: "toan", Name: "Ngô Văn Toàn", Role: population.RoleCollaborator})
+	w.MustRecord(2, population.AreaDefined{ID: w.AreaID(1), Number: 1, Unit: 23764, Hamlet: "Thôn 1", Collaborator: 6, Date: pagetest.Day(2027, 3, 1)})
+
+	b := w.Login("nam")
+	b.Get("/phieu-thu-tin/2027-01/giao-ban").MustContain("Tờ giao ban 02/2027", "<b>Siu H&#39;Blin</b>")
+	b.Get("/phieu-thu-tin/2027-02/giao-ban").MustContain("Tờ giao ban 03/2027", "<b>Ngô Văn Toàn</b>")
 }
