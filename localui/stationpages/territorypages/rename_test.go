@@ -61,6 +61,9 @@ func TestAnotherNameIsQuestioned(t *testing.T) {
 			if status != http.StatusOK {
 				pagetest.CheckPage(t, page.MustContain("là người thay Nguyễn Thị Lan"), "vi")
 				w.wantHolders(3, "Nguyễn Thị Lan,Nguyễn Thị Lan,")
+				if got := strings.Count(page.Body, ">Lưu</button>"); path == lansPage && got != 1 {
+					t.Errorf("got %d buttons to save, want 1", got)
+				}
 			}
 		}
 	}
