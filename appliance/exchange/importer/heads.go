@@ -233,8 +233,8 @@ func (f *headFinder) placeByNumber(x *columnmap.Person, c clue, above placement)
 		return above
 	}
 
-	numbered := heads(f.byNumber[c.house], c)
-	switch agreeing := filter(numbered, isNamed); {
+	numbered := headsInPlace(f.byNumber[c.house], c)
+	switch agreeing := headsThatFit(numbered, isNamed); {
 	case len(agreeing) > 0:
 		numbered = agreeing
 	case len(numbered) > 0 && len(f.namedHeads(c)) > 0:
@@ -242,7 +242,7 @@ func (f *headFinder) placeByNumber(x *columnmap.Person, c clue, above placement)
 	}
 
 	// A head who has died keeps her number beside her successor.
-	numbered = prefer(numbered, func(h *headRow) bool { return !h.gone })
+	numbered = narrowIfAnyFits(numbered, func(h *headRow) bool { return !h.gone })
 	if len(numbered) == 0 {
 		return placement{named: c.head}
 	}
@@ -264,7 +264,7 @@ func (f *headFinder) placeByName(x *columnmap.Person, c clue, above placement) p
 		return placement{held: HeadNotListed, named: c.head}
 	}
 
-	atAddress := filter(named, func(h *headRow) bool { return c.mayShareAddress(h.clue) })
+	atAddress := headsThatFit(named, func(h *headRow) bool { return c.mayShareAddress(h.clue) })
 	switch {
 	case len(atAddress) > 0:
 		return choose(atAddress, x, c, above)
@@ -280,7 +280,7 @@ func (f *headFinder) placeByAddress(c clue, above placement) placement {
 		return follow(c, above)
 	}
 
-	living := heads(f.byAddress[c.address], c)
+	living := headsInPlace(f.byAddress[c.address], c)
 	aboveMayFit := above.head != nil && c.mayShareAddress(above.head.clue)
 	switch {
 	case len(living) == 0, slices.Contains(living, above.head):
@@ -295,14 +295,14 @@ func (f *headFinder) placeByAddress(c clue, above placement) placement {
 
 // namedHeads returns the heads in the row's place who have the name that it gives.
 func (f *headFinder) namedHeads(c clue) []*headRow {
-	return filter(heads(f.byName[nameKey(c.head)], c), func(h *headRow) bool { return h.isCalled(c.head) })
+	return headsThatFit(headsInPlace(f.byName[nameKey(c.head)], c), func(h *headRow) bool { return h.isCalled(c.head) })
 }
 
 // choose places x with one of the heads whom her row may mean. Six heads called Nguyễn Thị Lan are told apart by the
 // address, or else by the relatives that the rows name, or else by the position.
 func choose(candidates []*headRow, x *columnmap.Person, c clue, above placement) placement {
-	candidates = prefer(candidates, func(h *headRow) bool { return c.isHome && h.address == c.address })
-	candidates = prefer(candidates, func(h *headRow) bool { return h.isRelative(x) })
+	candidates = narrowIfAnyFits(candidates, func(h *headRow) bool { return c.isHome && h.address == c.address })
+	candidates = narrowIfAnyFits(candidates, func(h *headRow) bool { return h.isRelative(x) })
 
 	switch {
 	case len(candidates) == 1:
@@ -313,15 +313,16 @@ func choose(candidates []*headRow, x *columnmap.Person, c clue, above placement)
 	return placement{held: WhichHead}
 }
 
-// heads returns those of list who may live in the place of the row c, or nil if the list is too long.
-func heads(list []*headRow, c clue) []*headRow {
+// headsInPlace returns those of list who may live in the place of the row c, or nil if the list is too long.
+func headsInPlace(list []*headRow, c clue) []*headRow {
 	if len(list) > maxCandidates {
 		return nil
 	}
-	return filter(list, func(h *headRow) bool { return c.samePlace(h.clue) })
+	return headsThatFit(list, func(h *headRow) bool { return c.samePlace(h.clue) })
 }
 
-func filter(list []*headRow, fits func(*headRow) bool) (found []*headRow) {
+// headsThatFit returns those of list for whom fits is true. It does not change list.
+func headsThatFit(list []*headRow, fits func(*headRow) bool) (found []*headRow) {
 	for _, h := range list {
 		if fits(h) {
 			found = append(found, h)
@@ -330,9 +331,10 @@ func filter(list []*headRow, fits func(*headRow) bool) (found []*headRow) {
 	return found
 }
 
-// prefer is like filter, but returns the whole list if no head fits.
-func prefer(list []*headRow, fits func(*headRow) bool) []*headRow {
-	if found := filter(list, fits); len(found) > 0 {
+// narrowIfAnyFits is like headsThatFit, but returns the whole list if no head fits. For example, a row's
+// address rules out no namesake if none of them has it.
+func narrowIfAnyFits(list []*headRow, fits func(*headRow) bool) []*headRow {
+	if found := headsThatFit(list, fits); len(found) > 0 {
 		return found
 	}
 	return list
