@@ -61,6 +61,7 @@ func (p *Plan) describe() {
 		}
 	}
 	losses := lossCounts{make(map[Column]int), make(map[Column]int)}
+	var numbers numberCounts
 	blocks := p.read(func(x *Person, s *sheet, row tablereader.Row, why Reason) bool {
 		if x == nil {
 			p.Aside = append(p.Aside, asideOf(s, row, why))
@@ -76,6 +77,7 @@ func (p *Plan) describe() {
 		p.tally(x, row)
 		p.couples = p.couples || p.suggestsMarriage(x, s)
 		losses.add(x, s, p.options)
+		numbers.add(x)
 		if len(p.Samples) < maxExamples && !x.Skip {
 			p.Samples = append(p.Samples, sampleOf(x, s, row))
 		}
@@ -86,6 +88,12 @@ func (p *Plan) describe() {
 		}
 		return true
 	})
+
+	if numbers.areFew() {
+		p.allowBlankNumbers()
+		losses.lost[ColNumber] -= numbers.blankRows
+	}
+
 	p.Columns = slices.DeleteFunc(p.Columns, func(c ColumnPlan) bool { return c.blank && c.Filled == 0 })
 	for i := range p.Columns {
 		p.Columns[i].Values = p.unread(p.Columns[i].Means)

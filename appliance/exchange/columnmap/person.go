@@ -245,7 +245,9 @@ func (r *reader) household(row tablereader.Row) {
 			p.House, p.Number, p.Same = r.house, r.num, true
 			return
 		}
-		r.lose(ColNumber, BadHousehold, "")
+		if !r.plan.fewNumbers {
+			r.lose(ColNumber, BadHousehold, "")
+		}
 		r.house, r.num, r.any = "", population.HouseholdNumber{}, true
 		return
 	}

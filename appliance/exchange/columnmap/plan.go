@@ -59,6 +59,7 @@ type Plan struct {
 	events     bool            // a table of events would be read as residents
 	couples    bool            // AskMarried applies
 	unnumbered bool            // a person has no household number
+	fewNumbers bool            // most heads have a blank household number; see numberCounts.areFew
 	bare       map[Column]bool // screenings that do not name their diseases
 	marked     map[Reason]*Question
 
