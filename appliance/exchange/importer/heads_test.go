@@ -326,3 +326,27 @@ func readReordered(t *testing.T, headings string, columns []string, said columnm
 		checkHouseholds(t, order, importer.Assemble(p, o), rows)
 	}
 }
+
+func TestHeadAloneInTheBookIsAskedAboutOnlyIfHeMayBeANamesake(t *testing.T) {
+	const header = "Thôn;Hộ số;Họ và tên;Quan hệ;Giới tính;Ngày sinh\n"
+	const neighbors = "Làng Kép;1;Lê Văn An;Chủ hộ;Nam;22/05/1974\nLàng Kép;1;Vũ Thị Na;Vợ;Nữ;13/07/1976\n"
+	for _, c := range []struct {
+		name, born, hamlet string
+		doubts             int
+	}{
+		{"his own hamlet", "23/01/1970", "Làng Kép", 0},
+		{"born on 1 January", "01/01/1970", "Làng Kép", 1},
+		{"another hamlet", "23/01/1970", "Làng Ốp", 1},
+	} {
+		s := newestStation(t)
+		s.take(header + neighbors + "Làng Kép;2;Trần Văn Hùng;Chủ hộ;Nam;" + c.born + "\n")
+
+		res := s.previewOf(header + neighbors +
+			c.hamlet + ";105;Trần Văn Hùng;Chủ hộ;Nam;" + c.born + "\n" +
+			c.hamlet + ";105;Đỗ Thị Oanh;Vợ;Nữ;17/04/1972\n" +
+			c.hamlet + ";105;Trần Gia Bảo;Con;Nam;14/03/1999\n")
+		if len(res.Doubts) != c.doubts {
+			t.Errorf("%s: got the doubts %+v, want %d", c.name, res.Doubts, c.doubts)
+		}
+	}
+}

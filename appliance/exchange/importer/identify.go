@@ -108,6 +108,7 @@ func (r *run) match(ctx context.Context, v *register.View) error {
 	}
 	r.findAreas(v, d)
 	r.findHomes(v, d)
+	r.res.Doubts = slices.DeleteFunc(r.res.Doubts, func(doubt UncertainMatch) bool { return r.isHeadAtHome(v, doubt) })
 	r.findLinks(v)
 	if err := r.findMarked(ctx, v, d); err != nil {
 		return err
@@ -179,6 +180,36 @@ func (r *run) hasNamesake(v *register.View, h *Household, k int, m rowmatch.Resu
 		return c.Born == listed.Born && population.SpellingKey(c.Name) == population.SpellingKey(listed.Name) &&
 			(len(h.Members) > 1 || c.Number != h.Number || !population.SamePlainName(c.Hamlet, hamlet))
 	})
+}
+
+// isHeadAtHome reports whether a doubt is about a head whom the book has with the same name and birthday, in the row's
+// own household and area. No relative confirms the match if he is alone in the book, but there is nothing to ask.
+// For example, Trần Văn Hùng was imported while the rows of his family were held, and the corrected list has him again.
+func (r *run) isHeadAtHome(v *register.View, doubt UncertainMatch) bool {
+	if doubt.Reason != NamesakeTaken && doubt.Reason != Similar {
+		return false
+	}
+
+	i, k := r.locate(doubt.Line)
+	listed, row := &r.book.Households[i].Members[k], r.rowsOf(i)[k]
+	have := v.Household(r.homes[i].id)
+	if have == nil || row.state != rowKnown {
+		return false
+	}
+
+	headsBoth := listed.Relation == population.RelHead && have.Head == row.person
+	sameArea := slices.Contains(r.areas[r.book.Households[i].Area].same, have.Area)
+	return headsBoth && sameArea && hasNameAndBirthday(v.Person(row.person), listed)
+}
+
+// hasNameAndBirthday reports whether p has the name and the full date of birth of a row. 1 January does not
+// count, because papers give that day to all who know only their year.
+func hasNameAndBirthday(p *population.Person, listed *population.Member) bool {
+	isNewYear := listed.Born.Day == 1 && listed.Born.Month == 1
+	if !listed.Born.Exact() || isNewYear {
+		return false
+	}
+	return p.Born == listed.Born && population.SpellingKey(p.Name) == population.SpellingKey(listed.Name)
 }
 
 // settle combines the match of a household's row with the user's answer, and lists what is uncertain.
