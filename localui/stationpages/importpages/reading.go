@@ -82,8 +82,25 @@ func (in *intake) readingOf(v intakeView) *reading {
 		seen[c.Header] = true
 		return again
 	})
+	labelNameParts(r.columns)
 	slices.SortStableFunc(r.columns, func(a, b columnmap.ColumnPlan) int { return rank(a) - rank(b) })
 	return r
+}
+
+// labelNameParts gives the columns that are joined into one name the meanings that a user would choose for them.
+// For example, "Ho" and "Ten" become ColSurname and ColGiven. The columns must be in the order of the file.
+//
+// A form that comes back with these meanings corrects nothing, so the names stay joined.
+func labelNameParts(columns []columnmap.ColumnPlan) {
+	for i := 1; i < len(columns); i++ {
+		means, subject := columns[i].Means.Split()
+		before, _ := columns[i-1].Means.Split()
+		continuesName := means == columnmap.ColName && slices.Contains(columns[i].Reading, "joined")
+		if continuesName && isName(before) {
+			columns[i-1].Means = columnmap.ColSurname.Of(subject)
+			columns[i].Means = columnmap.ColGiven.Of(subject)
+		}
+	}
 }
 
 // rank puts the columns that a sentence comes from next to it, because a wide file does not fit the screen.
