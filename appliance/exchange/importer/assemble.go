@@ -168,7 +168,7 @@ func (a *assembly) add(x *columnmap.Person) {
 	// The book may have the household whose head the file lacks.
 	bookMayTell := b.options.Book && (at.held == HeadNotListed || at.held == NoHousehold)
 	if at.held != "" && !bookMayTell {
-		b.refuse(x.At, heldColumn(at.held), at.held)
+		b.Refused = append(b.Refused, a.heldRow(x, at))
 		b.partial = b.partial || at.held != SamePerson
 		return
 	}
@@ -183,6 +183,22 @@ func (a *assembly) add(x *columnmap.Person) {
 	if at.ownAddress {
 		g.Lost = append(g.Lost, DroppedValue{Line: x.At, Column: columnmap.ColAddress, Written: a.texts.clone(x.Address), Reason: OwnAddress})
 	}
+}
+
+// heldRow returns the refusal of the row x, which at holds, with what a clerk needs to correct it.
+func (a *assembly) heldRow(x *columnmap.Person, at placement) Refusal {
+	r := Refusal{Line: x.At, Column: heldColumn(at.held), Reason: at.held}
+	if r.Column == columnmap.ColHead {
+		r.HeadName = a.texts.clone(cmp.Or(at.named, a.clueOf(x).head))
+	}
+
+	const mostHeads = 10
+	for _, h := range at.rivals[:min(len(at.rivals), mostHeads)] {
+		r.HeadLines = append(r.HeadLines, h.line)
+	}
+	slices.Sort(r.HeadLines)
+	r.MoreHeads = len(at.rivals) > mostHeads
+	return r
 }
 
 // heldColumn returns the column that would settle a row that is held for the given reason.

@@ -42,6 +42,8 @@ type placement struct {
 	held  Reason
 	named string // the head whom the row, or the one above it, names and who has no row
 
+	rivals []*headRow // for WhichHead, the heads who fit the row
+
 	ownAddress bool // the row joins its head although it has another address
 }
 
@@ -285,8 +287,10 @@ func (f *headFinder) placeByAddress(c clue, above placement) placement {
 	switch {
 	case len(living) == 0, slices.Contains(living, above.head):
 		return follow(c, above)
-	case len(living) > 1, aboveMayFit:
-		return placement{held: WhichHead}
+	case aboveMayFit:
+		return placement{held: WhichHead, rivals: append(living, above.head)}
+	case len(living) > 1:
+		return placement{held: WhichHead, rivals: living}
 	case above.head.isNumbered(): // she may be a late row, or a spreadsheet counted up the address of the head above
 		return placement{held: Contradicts}
 	}
@@ -310,7 +314,7 @@ func choose(candidates []*headRow, x *columnmap.Person, c clue, above placement)
 	case slices.Contains(candidates, above.head) && !above.head.followsNamesake:
 		return above
 	}
-	return placement{held: WhichHead}
+	return placement{held: WhichHead, rivals: candidates}
 }
 
 // headsInPlace returns those of list who may live in the place of the row c, or nil if the list is too long.

@@ -28,7 +28,7 @@ func (u *unit) planNewHousehold(f *family) {
 	founders := slices.DeleteFunc(slices.Clone(f.members), func(m *member) bool { return !u.founder(m) })
 	movers := slices.DeleteFunc(slices.Clone(f.members), func(m *member) bool { return m.state != rowKnown })
 	if f.Unplaced != "" {
-		f.blocked = Refusal{Column: heldColumn(f.Unplaced), Reason: f.Unplaced}
+		f.blocked = Refusal{Column: heldColumn(f.Unplaced), Reason: f.Unplaced, HeadName: f.HeadName}
 		return
 	}
 

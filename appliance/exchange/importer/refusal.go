@@ -75,6 +75,10 @@ type Refusal struct {
 	Finding *rules.Finding   // set for RuleRefused
 	Person  population.ID    // set for StillInBook
 	dead    bool             // for LeftBook
+
+	HeadName  string // for WhichHead and HeadNotListed, the head whom the row names, if any
+	HeadLines []int  // for WhichHead, the lines of the heads who fit the row
+	MoreHeads bool   // HeadLines has only the first of them
 }
 
 // Held reports whether the row waits for a decision, or was left out by one.

@@ -305,7 +305,8 @@ func outcomeOf(book *register.View, p *columnmap.Plan, labels *rowLabels, res *i
 		return h
 	}
 	for _, r := range refused {
-		h := at(r.Line, r.Column, storedText{Vi: r.Text("vi"), En: r.Text("en")})
+		h := at(r.Line, r.Column, refusalText(p, r))
+		h.Written = r.HeadName
 		leftBook := r.Reason == importer.LeftBook && returns[r.Line] == nil
 		if leftBook || r.Reason == columnmap.MarkedGone {
 			o.Gone.add(h)
@@ -343,6 +344,33 @@ func outcomeOf(book *register.View, p *columnmap.Plan, labels *rowLabels, res *i
 		o.Doubles.add(h)
 	}
 	return o
+}
+
+// refusalText says why a row is refused, and where the heads are who fit it: "… (các chủ hộ ấy ở dòng 108, 109)".
+func refusalText(p *columnmap.Plan, r importer.Refusal) storedText {
+	text := storedText{Vi: r.Text("vi"), En: r.Text("en")}
+	if len(r.HeadLines) == 0 {
+		return text
+	}
+
+	ownSheet, _ := p.Locate(r.Line)
+	var lines []string
+	for _, at := range r.HeadLines {
+		sheet, line := p.Locate(at)
+		label := strconv.Itoa(line)
+		if sheet != ownSheet {
+			label += " “" + sheet + "”"
+		}
+		lines = append(lines, label)
+	}
+	if r.MoreHeads {
+		lines = append(lines, "…")
+	}
+
+	list := strings.Join(lines, ", ")
+	text.Vi += " (các chủ hộ ấy ở dòng " + list + ")"
+	text.En += " (those heads are on lines " + list + ")"
+	return text
 }
 
 // ImportTodos returns the home page's to-do line for a running or interrupted import.

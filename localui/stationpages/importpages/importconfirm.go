@@ -20,9 +20,13 @@ func (b *importBody) preview(w localui.Localizer) (p localui.Preview) {
 		}
 		p.Refused = append(p.Refused, localui.Refusal{Where: sheetgrid.RowPlace(w, l.Sheet, l.Line), What: l.Name, Href: l.Href, Detail: detail, Why: l.Why.In(w.Lang)})
 	}
-	p.Omitted, p.Advice = o.Refused.N-len(p.Refused), w.Text("import.refused_about")
+	p.Omitted, p.Advice = o.Refused.N-len(p.Refused), w.Text("import.refused_correct")
 	if b.Done != nil {
 		return p
+	}
+
+	if b.Holds {
+		p.Advice = w.Text("import.refused_about")
 	}
 	p.Rows = b.listBody
 	if b.CanImport {

@@ -67,6 +67,7 @@ type importBody struct {
 	Settled []uncertainRowView
 	Doubted int
 	Asks    bool // some of the Doubts have no answer
+	Holds   bool // the row of such a doubt is not imported until it has one
 	Sample  []sampleHome
 	Done    *outcome
 	Missing int // values still missing from all imports
@@ -239,6 +240,7 @@ func (b *importBody) fillPreview(w localui.Localizer, upload intakeView, f *prev
 	b.Doubts, b.Settled = uncertainRowViews(w, f.doubts)
 	b.Doubted = len(f.result.Doubts)
 	b.Asks = slices.ContainsFunc(f.doubts, func(d uncertainRow) bool { return !d.answered() })
+	b.Holds = slices.ContainsFunc(f.doubts, func(d uncertainRow) bool { return !d.answered() && d.Chosen == "" })
 	b.Places, b.Moved = placeViews(w, f.result.Places)
 	if f.cause != nil && !upload.Begun {
 		b.Cause = &causeView{Cause: f.cause, Why: f.cause.Text(w.Lang), Next: f.cause.Remedy(w.Lang)}
