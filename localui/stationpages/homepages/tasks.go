@@ -189,9 +189,12 @@ func (s *Pages) monthTasks(v *localui.Visit, book *register.View, current map[st
 			return nil, err
 		}
 	}
-	switch n := len(doubts) + len(pending) + min(len(editions.Due), 1); {
-	case n > 0:
-		checks.Details = []pagekit.Todo{{Text: v.Text("steps.doubts", "n", n)}}
+
+	// Home gives no number of doubts: the signing page scans the book, and so may list more.
+	hasDoubts := len(doubts) > 0 || len(pending) > 0 || len(editions.Due) > 0
+	switch {
+	case hasDoubts:
+		checks.Details = []pagekit.Todo{{Text: v.Text("steps.doubts")}}
 		if len(pending) > 0 { // the signing page lists them all, but only once the month is over
 			checks.Details = append(checks.Details, pending[0])
 		}

@@ -78,7 +78,7 @@ func TestHomeShowsARowThatCameAfterTheApproval(t *testing.T) {
 			day := "06/" + month.Vi()
 			a.phone.write(month, "late", 3, grandfather+"&date="+day)
 			a.AccessLog = nil
-			a.officer.Get("/").MustContain("1 việc nên xem trước khi ký", "có 1 dòng tính vào tháng "+month.Vi(), a.slipURL(month))
+			a.officer.Get("/").MustContain("Có việc nên xem trước khi ký", "có 1 dòng tính vào tháng "+month.Vi(), a.slipURL(month))
 			if len(a.AccessLog) > 0 {
 				t.Errorf("got %q in the access log, want nothing for a page that names nobody", a.AccessLog)
 			}
@@ -90,7 +90,7 @@ func TestHomeShowsARowThatCameAfterTheApproval(t *testing.T) {
 			count(t, a.officer.Get("/"), "nên xem trước khi ký", 0)
 
 			a.phone.write(month, "later", 3, grandmother+"&date="+day)
-			a.officer.Get("/").MustContain("1 việc nên xem trước khi ký")
+			a.officer.Get("/").MustContain("Có việc nên xem trước khi ký")
 		})
 	}
 }
