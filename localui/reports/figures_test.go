@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"strings"
 	"testing"
 
 	"tramxa/appliance/reporting/report"
@@ -36,5 +37,17 @@ func TestWording(t *testing.T) {
 		if c[0] != c[1] {
 			t.Errorf("got %q, want %q", c[0], c[1])
 		}
+	}
+}
+
+func TestLetterConnectsItsLowerBoundWithTheForm(t *testing.T) {
+	now := &report.Report{Rows: []report.Row{
+		{ID: UsingID, Code: "18", Vi: "Đang dùng", UnitVi: "cặp", Value: 44, Unclassified: 113, Lacks: "health"},
+		{ID: "stock.age_15-49.married.using_none.women", Code: "19", Vi: "Chưa dùng", UnitVi: "cặp", Value: 126, Unclassified: 113, Lacks: "health"},
+	}}
+
+	const want = "- Đang dùng: ít nhất 44 cặp (chưa rõ 113).\n- Chưa dùng: ít nhất 13 cặp (biểu ghi 126, trong đó chưa rõ 113).\n"
+	if got := rows(now, nil, nil).Text; !strings.HasPrefix(got, want) {
+		t.Errorf("got %q, want it to begin with %q", got, want)
 	}
 }

@@ -187,7 +187,7 @@ func rows(now, before, year *report.Report) Section {
 		if !IsKnown(row) {
 			line = "- " + row.Vi + ": " + Unknown
 		}
-		if remark := row.Remark(); remark != "" {
+		if remark := letterRemark(row); remark != "" {
 			asides = append(asides, remark)
 		}
 		if len(asides) > 0 {
@@ -209,6 +209,15 @@ func rows(now, before, year *report.Report) Section {
 	}
 	s.Text = strings.Join(lines, "\n")
 	return s
+}
+
+// letterRemark returns a row's remark for a line of the letter. The line gives only the persons who certainly belong
+// in the row, so a remark about the form's larger value names it: "ít nhất 13 cặp (biểu ghi 126, trong đó chưa rõ 113)".
+func letterRemark(row report.Row) string {
+	if row.RemarkSaysIncluded() && row.Printed() != "" {
+		return "biểu ghi " + row.Printed() + ", " + row.Remark()
+	}
+	return row.Remark()
 }
 
 // shortcomings drafts the section on the corrections made during the period.

@@ -33,6 +33,7 @@ type View struct {
 	Unfolded      bool // the tables of hamlets and ages are open
 	PartOfCommune bool
 	Caveats       []string
+	MethodLists   *localui.Link // to the areas without a family planning list; nil if the user cannot open them
 }
 
 type monthRow struct {
@@ -91,7 +92,7 @@ func (b *View) Fill(w localui.Localizer, rep *report.Report, href string) {
 	}
 	b.Households, b.Families, b.Hamlets = rep.Households, rep.Families, rep.Hamlets
 	b.NoData = rep.NoData
-	for _, n := range rep.Caveats() {
+	for _, n := range rep.PageCaveats() {
 		if w.Lang == "en" {
 			n.Vi = n.En
 		}

@@ -8,7 +8,7 @@ import (
 // MayOvercount reports whether r.Value includes unclassified persons. A row of couples without a method counts
 // every wife who has no method in the book, even if nobody has asked her; see sieve.test.
 func (r Row) MayOvercount() bool {
-	return r.Unclassified > 0 && parseGap(r.Lacks)&gapHealth != 0 &&
+	return r.Unclassified > 0 && r.LacksMethodList() &&
 		slices.Contains(strings.FieldsFunc(r.ID, func(c rune) bool { return c == '.' || c == '+' }), "using_none")
 }
 

@@ -2,6 +2,7 @@ package report_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"tramxa/appliance/population"
@@ -127,4 +128,27 @@ func TestRemarkSaysWhetherTheUnknownAreIncluded(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestOnlyPagesExplainTheMissingList(t *testing.T) {
+	const list = "Ở địa bàn chưa có danh sách KHHGĐ"
+	for _, tt := range []struct {
+		lacks   string
+		printed string
+		onPage  []string // how each note begins
+	}{
+		{"born", "sổ thiếu ngày sinh.", []string{"Chưa rõ: số người chưa phân loại được vì sổ thiếu ngày sinh."}},
+		{"health", "sổ thiếu mục II khi mở sổ.", []string{list}},
+		{"born,health", "sổ thiếu ngày sinh; mục II khi mở sổ.", []string{"Chưa rõ: số người chưa phân loại được vì sổ thiếu ngày sinh.", list}},
+	} {
+		r := &report.Report{Rows: []report.Row{{Value: 44, Unclassified: 113, Lacks: tt.lacks}}}
+		if got := r.Caveats(); len(got) != 1 || !strings.HasSuffix(got[0].Vi, tt.printed) {
+			t.Errorf("%s: got the printed notes %q, want one that ends with %q", tt.lacks, got, tt.printed)
+		}
+
+		begins := func(n report.Note, start string) bool { return strings.HasPrefix(n.Vi, start) }
+		if got := r.PageCaveats(); !slices.EqualFunc(got, tt.onPage, begins) {
+			t.Errorf("%s: got the page's notes %q, want %q", tt.lacks, got, tt.onPage)
+		}
+	}
 }

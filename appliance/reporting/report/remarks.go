@@ -41,13 +41,17 @@ func (r Row) Remark() string {
 		parts = append(parts, "báo cáo giấy "+FormatNumber(r.Paper))
 	}
 	switch {
-	case r.MayOvercount() && !r.shortRemark:
+	case r.RemarkSaysIncluded():
 		parts = append(parts, "trong đó chưa rõ "+FormatNumber(r.Unclassified))
 	case r.Unclassified != 0:
 		parts = append(parts, "chưa rõ "+FormatNumber(r.Unclassified))
 	}
 	return strings.Join(parts, "; ")
 }
+
+// RemarkSaysIncluded reports whether the row's remark says that its value includes the unclassified persons,
+// as in "126, trong đó chưa rõ 113".
+func (r Row) RemarkSaysIncluded() bool { return r.MayOvercount() && !r.shortRemark }
 
 // keepRemarksOf makes r's rows print the remarks of a counting version, so that an edition prints as it was sent.
 // Up to markedVersion, a remark did not say that the value includes the unclassified persons.
@@ -79,10 +83,6 @@ var paperNote = Note{"paper_rows", "Báo cáo giấy: đã cộng vào số lư�
 // Caveats returns the notes that explain the report's missing data and row remarks.
 func (r *Report) Caveats() []Note {
 	var notes []Note
-	var lacks gap
-	for _, row := range r.Rows {
-		lacks |= parseGap(row.Lacks)
-	}
 	paper := r.Cover != nil && r.Cover.States.Paper > 0
 	switch {
 	case paper:
@@ -110,8 +110,7 @@ func (r *Report) Caveats() []Note {
 		"Chưa đủ kỳ: còn thiếu số liệu của một phần kỳ, một số xã hoặc cộng tác viên.", "Incomplete: part of the period, or some communes or collaborators, have no data."})
 	add(func(x Row) bool { return x.Carried != 0 }, Note{"carried",
 		"Chuyển sang: số xã đã báo cáo trước khi mở sổ, đã cộng vào số lượng.", "Carried in: reported before the book opened, included in the value."})
-	add(func(x Row) bool { return x.Unclassified != 0 }, Note{"unclassified",
-		"Chưa rõ: số người chưa phân loại được vì sổ thiếu " + lacks.text("vi") + ".", "Unclassified: persons for whom the book lacks " + lacks.text("en") + "."})
+	add(func(x Row) bool { return x.Unclassified != 0 }, unclassifiedNote(r.gaps()))
 	explainBlanks := paper || !r.NoData // otherwise the note no_data explains them
 	add(func(x Row) bool { return x.Blank && explainBlanks || x.Unknown }, Note{"blank",
 		"Ô để trống: chưa có số liệu, không phải bằng 0.", "A blank cell has no data. It is not 0."})

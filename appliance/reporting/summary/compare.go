@@ -16,6 +16,7 @@ type Comparison struct {
 	Unread  bool              `json:"unread,omitempty"` // the signed rows cannot be interpreted; Lines is empty
 	Lines   []ComparedLine    `json:"lines"`
 	Differs int               `json:"differs"`
+	Caveats []report.Note     `json:"-"` // of the signed report, as pages word them
 }
 
 // A ComparedLine holds the signed and the recounted value of a report row or population balance line.
@@ -25,6 +26,9 @@ type ComparedLine struct {
 	En      string `json:"en"`
 	Signed  int    `json:"signed"`
 	Counted int    `json:"counted"`
+
+	// The two values with their remarks, such as 126 of whom 113 are unknown. A line of the balance has no remarks.
+	SignedRow, CountedRow report.Row `json:"-"`
 }
 
 // OfBalance reports whether p is a line of the population balance rather than a row of the form.
@@ -45,23 +49,31 @@ func Compare(book *register.View, k *population.StoredReport) (Comparison, error
 	if err != nil {
 		return c, err
 	}
-	add := func(p ComparedLine) {
-		c.Lines = append(c.Lines, p)
-		if p.Signed != p.Counted {
+
+	add := func(was, is report.Row) {
+		c.Lines = append(c.Lines, ComparedLine{
+			Code: was.Code, Vi: was.Vi, En: was.En,
+			Signed: was.Value, Counted: is.Value, SignedRow: was, CountedRow: is,
+		})
+		if was.Value != is.Value {
 			c.Differs++
 		}
 	}
 	for i, r := range signed.Rows {
 		if !r.Heading {
-			add(ComparedLine{r.Code, r.Vi, r.En, r.Value, now.Rows[i].Value})
+			add(r, now.Rows[i])
 		}
 	}
 	for _, l := range now.Balance {
-		if p := (ComparedLine{"balance." + l.Term, l.Vi, l.En, settled(signed, l.Term), settled(now, l.Term)}); p.Signed != 0 || p.Counted != 0 {
-			add(p)
+		was := report.Row{Code: "balance." + l.Term, Vi: l.Vi, En: l.En, Value: settled(signed, l.Term)}
+		is := report.Row{Value: settled(now, l.Term)}
+		if was.Value != 0 || is.Value != 0 {
+			add(was, is)
 		}
 	}
+
 	c.Signed = signed.Signed
+	c.Caveats = signed.PageCaveats()
 	return c, nil
 }
 

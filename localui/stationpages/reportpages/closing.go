@@ -113,7 +113,7 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		if err != nil {
 			return err
 		}
-		unlisted, err := methodListTodos(v.Localizer, book, m.To)
+		unlisted, err := methodListDoubts(v.Localizer, book, m.To)
 		if err != nil {
 			return err
 		}

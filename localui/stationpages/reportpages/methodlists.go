@@ -14,6 +14,7 @@ import (
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/facts"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
 )
@@ -70,9 +71,25 @@ func methodListTodos(w localui.Localizer, book *register.View, month population.
 	return []pagekit.Todo{{Text: text, Href: pagekit.MethodListsPath, Warn: true}}, nil
 }
 
-// nameAreas names areas, which are sorted by number, within a line: "địa bàn 2, 19–54 (Thôn Đoài, Thôn Hạ, Thôn Trung…)".
+// methodListDoubts returns the signing page's line about the areas that lack a list at the end of a month, or none.
+// If the month ends a quarter, the line adds that a later list comes too late: one that is imported after December
+// is closed counts from January, and leaves the wives of the fourth quarter unknown.
+func methodListDoubts(w localui.Localizer, book *register.View, month population.Period) ([]pagekit.Todo, error) {
+	lines, err := methodListTodos(w, book, month)
+	if err != nil {
+		return nil, err
+	}
+
+	quarter := report.QuarterOf(month)
+	if len(lines) > 0 && month == quarter.To {
+		lines[0].Text += ". " + w.Text("methodlists.too_late", "month", w.Period(month), "quarter", w.PeriodName(quarter))
+	}
+	return lines, nil
+}
+
+// nameAreas names areas, which are sorted by number, within a line: "địa bàn 2, 19–21 (Thôn Đoài, Thôn Hạ)".
 func nameAreas(w localui.Localizer, areas []listArea) string {
-	const mostRanges, mostHamlets = 6, 3
+	const mostRanges = 6
 
 	var numbers []uint32
 	var hamlets []string
@@ -90,9 +107,21 @@ func nameAreas(w localui.Localizer, areas []listArea) string {
 
 	text := w.Text("methodlists.areas", "numbers", joinFirst(numberRanges(numbers), mostRanges))
 	if len(hamlets) > 0 {
-		text += " (" + joinFirst(hamlets, mostHamlets) + ")"
+		text += " (" + nameHamlets(w, hamlets) + ")"
 	}
 	return text
+}
+
+// nameHamlets names up to five hamlets in full. Of more, it names three and counts the rest:
+// "Thôn Đoài, Thôn Hạ, Thôn Trung và 10 thôn khác".
+func nameHamlets(w localui.Localizer, names []string) string {
+	const mostInFull, namedOfMany = 5, 3
+	if len(names) <= mostInFull {
+		return strings.Join(names, ", ")
+	}
+
+	named := strings.Join(names[:namedOfMany], ", ")
+	return w.Text("methodlists.more_hamlets", "names", named, "n", len(names)-namedOfMany)
 }
 
 // numberRanges joins consecutive numbers of a sorted list: 2, 4, 5, 6 gives "2" and "4–6".

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/synthetic/appliancetest"
 	"tramxa/localui/stationpages/pagetest"
 )
@@ -38,7 +39,7 @@ func newMergedCommune(t *testing.T) *pagetest.Station {
 func TestUnlistedAreasAreNamedUntilConfirmed(t *testing.T) {
 	w := newMergedCommune(t)
 	b := w.Login("nam")
-	const all = "Nhập danh sách KHHGĐ của địa bàn 2, 19–54 (Thôn 1, Thôn 7, Thôn 8…): 37 người vợ chưa rõ"
+	const all = "37 người vợ chưa rõ biện pháp vì địa bàn 2, 19–54 (Thôn 1, Thôn 7, Thôn 8 và 10 thôn khác) chưa có danh sách KHHGĐ"
 	b.Get("/thang?ky=2027-Q1").MustContain("trong đó chưa rõ 37")
 	b.Get("/").MustContain(all, `<li class="open next" id="buoc-health">`)
 	b.Get("/thang/khoa?ky=2027-01").MustContain(all)
@@ -66,8 +67,44 @@ func TestUnlistedAreasAreNamedUntilConfirmed(t *testing.T) {
 	}
 
 	post("rut-lai", 20).Is(http.StatusOK)
-	b.Get("/").MustContain("địa bàn 20 (Thôn 7): 1 người vợ chưa rõ")
+	b.Get("/").MustContain("1 người vợ chưa rõ biện pháp vì địa bàn 20 (Thôn 7) chưa có")
 	b.Get("/thang?ky=2027-Q1").MustContain("trong đó chưa rõ 1")
+
+	post("rut-lai", 23, 26, 29).Is(http.StatusOK)
+	b.Get("/").MustContain("(Thôn 7, Thôn 8, Thôn 9, Thôn 10)")
+}
+
+// Of 54 wives, 17 use a method. The other 37 live in areas without a list.
+func TestPagesExplainTheUnknownWives(t *testing.T) {
+	w := newMergedCommune(t)
+	b := w.Login("nam")
+	const note, jargon = "Ở địa bàn chưa có danh sách KHHGĐ, sổ chưa biết người vợ nào", "mục II khi mở sổ"
+	const link = `<a href="/khhgd">Xem các địa bàn chưa có danh sách KHHGĐ</a>`
+
+	omits(b.Get("/thang?ky=2027-Q1").MustContain(note, link), t, jargon)
+	omits(w.Login("kiem").Get("/thang?ky=2027-Q1").MustContain(note), t, link)
+	b.Get("/thang.csv?ky=2027-Q1").MustContain(jargon)
+
+	list := b.Get("/thang?ky=2027-Q1&so=" + report.UnclassifiedPrefix + "19")
+	omits(list.MustContain("chưa rõ vì ở địa bàn chưa có danh sách KHHGĐ: 37 người", "<p>"+link+"</p>"), t, jargon)
+
+	b.Get("/thang/cong-van?ky=2027-Q1").MustContain("(biểu ghi 37, trong đó chưa rõ 37)")
+}
+
+func TestSigningAQuarterWarnsThatALaterListComesTooLate(t *testing.T) {
+	w := newMergedCommune(t)
+	w.ClockOffset.Store(int64(20 * 24 * time.Hour))
+	b := w.Login("nam")
+
+	omits(b.Get("/thang/khoa?ky=2027-02").MustContain("37 người vợ chưa rõ"), t, "Danh sách nhập sau")
+
+	const warning = "Danh sách nhập sau khi chốt tháng 03/2027 không sửa được báo cáo Quý 1/2027."
+	for _, period := range []string{"2027-03", "2027-Q1"} {
+		if got := strings.Count(b.Get("/thang/khoa?ky="+period).Body, warning); got != 1 {
+			t.Errorf("%s: got the warning %d times, want once", period, got)
+		}
+		b.SignReport(period).Is(http.StatusOK)
+	}
 }
 
 // The officer has entered no collaborator, and has a slip only for February.

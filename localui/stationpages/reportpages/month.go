@@ -38,6 +38,7 @@ type monthBody struct {
 	Longer   []localui.Link // the reports that were just signed with this one
 	Code     string         // the row whose persons are listed
 	What     string
+	Remedy   *localui.Link // to the page that makes the listed persons known
 	People   *localui.ListView
 	Download *localui.Download
 }
@@ -95,6 +96,9 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			}
 		}
 		b.Fill(v.Localizer, rep, "/thang?"+base.Encode())
+		if rep.LacksMethodList() && pagekit.MayWrite(v.User) {
+			b.MethodLists = &localui.Link{Href: pagekit.MethodListsPath, Label: v.Text("methodlists.open")}
+		}
 		before, err := report.PreviousYear(book, rep)
 		if err != nil {
 			return err
@@ -176,7 +180,10 @@ func (s *Pages) openRow(b *monthBody, book *register.View, w localui.Localizer, 
 		if row.Code == b.Code {
 			b.What = reports.RowName(w, row)
 		} else if report.UnclassifiedPrefix+row.Code == b.Code {
-			b.What = w.Text("report.unclassified_of", "row", reports.RowName(w, row), "what", row.MissingFacts(w.Lang))
+			b.What = unclassifiedHeading(w, row)
+			if row.LacksMethodList() {
+				b.Remedy = b.MethodLists
+			}
 		}
 	}
 	for _, l := range rep.Balance {
@@ -200,6 +207,21 @@ func (s *Pages) openRow(b *monthBody, book *register.View, w localui.Localizer, 
 	}
 	b.People = people.View(w, "/thang", of, q, "#nguoi")
 	return nil
+}
+
+// unclassifiedHeading names the list of a row's unclassified persons, and says why they are unknown:
+// for example, they have no date of birth, or their area has no family planning list.
+func unclassifiedHeading(w localui.Localizer, row report.Row) string {
+	name := reports.RowName(w, row)
+	personal := row.MissingPersonalFacts(w.Lang)
+	switch {
+	case !row.LacksMethodList():
+		return w.Text("report.unclassified_of", "row", name, "what", personal)
+	case personal == "":
+		return w.Text("report.unlisted_of", "row", name)
+	default:
+		return w.Text("report.unclassified_or_unlisted_of", "row", name, "what", personal)
+	}
 }
 
 // writeMonth exports the persons counted in one row of a report.
