@@ -350,3 +350,15 @@ func TestHeadAloneInTheBookIsAskedAboutOnlyIfHeMayBeANamesake(t *testing.T) {
 		}
 	}
 }
+
+func TestCouplesFromOldToYoungAreInOrder(t *testing.T) {
+	file := "Hộ số;Họ và tên;Quan hệ với chủ hộ;Giới tính;Ngày sinh;Thôn\n"
+	surnames := strings.Fields("Lê Hồ Vũ Đỗ Mai Tô Hà Lý")
+	for i, surname := range surnames {
+		file += fmt.Sprintf("%d;%s Văn An;Chủ hộ;Nam;12/05/%d;Thôn Đông\n;%s Thị Lụa;Vợ;Nữ;23/07/%d;Thôn Đông\n", i+1, surname, 1950+3*i, surname, 1952+3*i)
+	}
+
+	if got, want := len(newestStation(t).assemble(file).Households), len(surnames); got != want {
+		t.Errorf("got %d households, want %d", got, want)
+	}
+}

@@ -15,6 +15,7 @@ type rowOrder struct {
 	heads, members int
 	misfits        int // members who do not fit the rows above them
 	silent         int // members whose rows have no number, head or address of a house
+	spouses        int // members who have only their position, and are the spouse of a head
 
 	trends         [sortKeys]trend
 	byHead         trend
@@ -62,6 +63,7 @@ func (o *rowOrder) add(x *columnmap.Person, c clue) {
 		o.misfits += count(nameIsBack || o.heads == 0 || sameName(c.head, o.head.Name) && !o.fitsHead(m))
 	default:
 		o.silent += count(!c.isHome)
+		o.spouses += count(m.Relation == population.RelSpouse)
 		o.misfits += count(addressIsBack || leavesHamlet || o.heads == 0 || !o.fitsHead(m))
 	}
 	o.hasSpouse = o.hasSpouse || m.Relation == population.RelSpouse
@@ -107,6 +109,9 @@ func (o *rowOrder) isShuffled() bool {
 	if o.misfits >= 2 && 10*o.misfits > o.members {
 		return true
 	}
+	if o.pairsItsCouples() {
+		return false
+	}
 
 	for _, t := range o.trends {
 		if t.isSorted(o.heads) {
@@ -115,6 +120,10 @@ func (o *rowOrder) isShuffled() bool {
 	}
 	return o.byHead.isSorted(o.heads)
 }
+
+// pairsItsCouples reports whether most heads have a spouse below them, and every member fits. Sorting does not leave
+// rows so. The ages may still rise throughout, as in a hamlet that numbers its oldest couples first.
+func (o *rowOrder) pairsItsCouples() bool { return o.misfits == 0 && 2*o.spouses > o.heads }
 
 // hidesHouseholds reports whether the sheet is shuffled and most of its members say nothing about their households.
 func (o *rowOrder) hidesHouseholds() bool { return o.isShuffled() && 2*o.silent > o.members }
