@@ -43,7 +43,7 @@ func TestWording(t *testing.T) {
 func TestLetterConnectsItsLowerBoundWithTheForm(t *testing.T) {
 	now := &report.Report{Rows: []report.Row{
 		{ID: UsingID, Code: "18", Vi: "Đang dùng", UnitVi: "cặp", Value: 44, Unclassified: 113, Lacks: "health"},
-		{ID: "stock.age_15-49.married.using_none.women", Code: "19", Vi: "Chưa dùng", UnitVi: "cặp", Value: 126, Unclassified: 113, Lacks: "health"},
+		{ID: "stock.age_15-49.married.using_none.women", Code: "19", Vi: "Chưa dùng", UnitVi: "cặp", Value: 126, Unclassified: 113, Lacks: "health", SaysIncluded: true},
 	}}
 
 	const want = "- Đang dùng: ít nhất 44 cặp (chưa rõ 113).\n- Chưa dùng: ít nhất 13 cặp (biểu ghi 126, trong đó chưa rõ 113).\n"

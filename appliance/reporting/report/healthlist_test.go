@@ -1,6 +1,8 @@
 package report_test
 
 import (
+	"bytes"
+	"encoding/json"
 	"slices"
 	"strings"
 	"testing"
@@ -111,6 +113,13 @@ func TestRemarkSaysWhetherTheUnknownAreIncluded(t *testing.T) {
 		r := reportOf(t, v, quarter)
 		layout := must(report.LayoutOf(v, quarter))
 		packed := report.Pack(r)
+
+		// The province's editions are stored as JSON, in which release 0.7.0 had no mark.
+		text := must(json.Marshal(r))
+		var stored, storedEarlier report.Report
+		must(0, json.Unmarshal(text, &stored))
+		must(0, json.Unmarshal(bytes.ReplaceAll(text, []byte(`,"includes_unclassified":true`), nil), &storedEarlier))
+		extract := must(report.RollUpTotals([]*report.Report{&storedEarlier}))
 		earlier := report.Pack(must(report.ComputeAfter(v, quarter, layout, nil, report.CountingLevel-1)))
 
 		for _, tt := range []struct {
@@ -122,6 +131,9 @@ func TestRemarkSaysWhetherTheUnknownAreIncluded(t *testing.T) {
 			{"the others", r, "19", "trong đó chưa rõ 30"},
 			{"a new edition", must(packed.Unpack(layout)), "19", "trong đó chưa rõ 30"},
 			{"an edition of earlier rules", must(earlier.Unpack(layout)), "19", "chưa rõ 30"},
+			{"a province's new edition", &stored, "19", "trong đó chưa rõ 30"},
+			{"a province's edition of 0.7.0", &storedEarlier, "19", "chưa rõ 30"},
+			{"an extract of that", extract, "19", "chưa rõ 30"},
 		} {
 			if got := rowByCode(t, tt.report, tt.code).Remark(); got != tt.want {
 				t.Errorf("%s: got the remark %q, want %q", tt.name, got, tt.want)

@@ -51,13 +51,13 @@ func (r Row) Remark() string {
 
 // RemarkSaysIncluded reports whether the row's remark says that its value includes the unclassified persons,
 // as in "126, trong đó chưa rõ 113".
-func (r Row) RemarkSaysIncluded() bool { return r.MayOvercount() && !r.shortRemark }
+func (r Row) RemarkSaysIncluded() bool { return r.MayOvercount() && r.SaysIncluded }
 
 // keepRemarksOf makes r's rows print the remarks of a counting version, so that an edition prints as it was sent.
 // Up to markedVersion, a remark did not say that the value includes the unclassified persons.
 func (r *Report) keepRemarksOf(version int) {
 	for i := range r.Rows {
-		r.Rows[i].shortRemark = version <= markedVersion && r.Rows[i].MayOvercount()
+		r.Rows[i].SaysIncluded = version > markedVersion && r.Rows[i].MayOvercount()
 	}
 }
 

@@ -69,7 +69,9 @@ type Row struct {
 	Lacks        string `json:"lacks,omitempty"`        // their missing facts, such as "sex,born"; see gapNames
 	Unknown      bool   `json:"unknown,omitempty"`      // the row has only unclassified persons: Value is 0 and prints blank
 
-	shortRemark bool // see Report.keepRemarksOf
+	// SaysIncluded is set if the remark says that Value includes the unclassified persons. Editions of releases up
+	// to 0.7.0 lack it, and so print as they were sent.
+	SaysIncluded bool `json:"includes_unclassified,omitempty"`
 }
 
 // markUnknown sets r.Unknown from the counts.

@@ -43,7 +43,8 @@ func rollUp(list []*Report, ofCommunes bool) (*Report, error) {
 	sum.Rows, sum.Balance, sum.Ages = slices.Clone(sum.Rows), slices.Clone(sum.Balance), slices.Clone(sum.Ages)
 	sum.Parts, sum.Hamlets, sum.Signed, sum.Cover = nil, nil, nil, nil
 	sum.Station, sum.AsOf, sum.Unreported, sum.PartOfCommune = 0, 0, false, false // the Cover of a sum says who has reported
-	sum.version = 0                                                               // a sum is a new report
+
+	sum.version = 0 // a sum is a new report
 	for i, r := range list {
 		if i > 0 {
 			if err := sum.add(r, list[i-1]); err != nil {
@@ -103,7 +104,7 @@ func rollUpRow(communes [][]*Report, i int, ofCommunes bool) Row {
 func (r *Row) Add(o *Row) {
 	r.Value, r.Carried, r.Unclassified = r.Value+o.Value, r.Carried+o.Carried, r.Unclassified+o.Unclassified
 	r.Paper += o.Paper
-	r.shortRemark = false
+	r.SaysIncluded = r.SaysIncluded || o.SaysIncluded
 	r.Blank, r.Incomplete = r.Blank && o.Blank, r.Incomplete || o.Incomplete
 	r.markUnknown()
 	if o.Lacks != "" && o.Lacks != r.Lacks {
