@@ -100,12 +100,19 @@ func isShortFor(written, name string) bool {
 	if slices.Contains([]string{"ong", "ba", "anh", "chi", "cu"}, short[0]) {
 		short = short[1:]
 	}
-	for _, beginning := range short {
-		if !slices.ContainsFunc(full, func(word string) bool { return strings.HasPrefix(word, beginning) }) {
+	for _, part := range short {
+		if !slices.ContainsFunc(full, func(word string) bool { return standsFor(part, word) }) {
 			return false
 		}
 	}
 	return true
+}
+
+// standsFor reports whether part is word, its initial or its first consonants. "ng" stands for "nguyen", but "ho"
+// is a family name of its own, and not short for "hoang".
+func standsFor(part, word string) bool {
+	isAbbreviation := len(part) == 1 || !strings.ContainsAny(part, "aeiouy")
+	return part == word || isAbbreviation && strings.HasPrefix(word, part)
 }
 
 // samePlace reports whether two rows may be in one area. A missing hamlet, area or former commune fits any.

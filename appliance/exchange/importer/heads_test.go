@@ -362,3 +362,27 @@ func TestCouplesFromOldToYoungAreInOrder(t *testing.T) {
 		t.Errorf("got %d households, want %d", got, want)
 	}
 }
+
+func TestChildrenBelowCouplesSortedByAgeAreHeld(t *testing.T) {
+	file := "Hộ số;Họ và tên;Quan hệ với chủ hộ;Giới tính;Ngày sinh;Thôn\n"
+	for i, surname := range strings.Fields("Lê Hồ Vũ") {
+		file += fmt.Sprintf("%d;%s Văn An;Chủ hộ;Nam;%d;Thôn Đông\n;%s Thị Lụa;Vợ;Nữ;%d;Thôn Đông\n", i+1, surname, 1960+10*i, surname, 1962+10*i)
+	}
+	for i, name := range []string{"Lê Một", "Hồ Hai", "Lê Ba", "Vũ Tư", "Vũ Năm"} {
+		file += fmt.Sprintf(";%s;Con;Nam;%d;Thôn Đông\n", name, 1995+3*i)
+	}
+
+	if got := len(newestStation(t).assemble(file).Households); got != 0 {
+		t.Errorf("got %d households, want the sheet held", got)
+	}
+}
+
+func TestFamilyNameIsNotShortForAnother(t *testing.T) {
+	for written, want := range map[string]int{"H. Th. Lan": 2, "Hồ Thị Lan": 1} {
+		file := "Họ và tên;Quan hệ với chủ hộ;Giới tính;Ngày sinh;Thôn;Tên chủ hộ\n" +
+			"Hoàng Thị Lan;Chủ hộ;Nữ;1970;Thôn Đông;Hoàng Thị Lan\nLê Văn Út;Con;Nam;2000;Thôn Đông;" + written + "\n"
+		if got := len(newestStation(t).assemble(file, "number-in-order", "yes").Households[0].Members); got != want {
+			t.Errorf("%s: got %d members, want %d", written, got, want)
+		}
+	}
+}

@@ -121,9 +121,11 @@ func (o *rowOrder) isShuffled() bool {
 	return o.byHead.isSorted(o.heads)
 }
 
-// pairsItsCouples reports whether most heads have a spouse below them, and every member fits. Sorting does not leave
-// rows so. The ages may still rise throughout, as in a hamlet that numbers its oldest couples first.
-func (o *rowOrder) pairsItsCouples() bool { return o.misfits == 0 && 2*o.spouses > o.heads }
+// pairsItsCouples reports whether the only members are spouses, and most heads have a fitting one below them. Sorting
+// does not leave rows so. The ages may still rise throughout, as in a hamlet that numbers its oldest couples first.
+func (o *rowOrder) pairsItsCouples() bool {
+	return o.misfits == 0 && o.spouses == o.members && 2*o.spouses > o.heads
+}
 
 // hidesHouseholds reports whether the sheet is shuffled and most of its members say nothing about their households.
 func (o *rowOrder) hidesHouseholds() bool { return o.isShuffled() && 2*o.silent > o.members }
