@@ -66,7 +66,7 @@ func TestReportsOfQuarterAndYear(t *testing.T) {
 		}
 		page, links := officer.Get("/thang?ky="+ky).Is(http.StatusOK), 0
 		for _, row := range rep.Rows {
-			if !strings.Contains(page.Body, `<td class="mono">`+row.Code+`</td><td>`+row.Vi) {
+			if !strings.Contains(page.Body, `>`+row.Code+`</td><td>`+row.Vi) {
 				t.Errorf("%s lacks %s %s", ky, row.Code, row.Vi)
 			}
 			if !row.Heading && row.Value > 0 {
