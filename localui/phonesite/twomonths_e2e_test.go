@@ -234,6 +234,7 @@ func (s *story) june() {
 		s.use(s.phones[area]).finishSlip(6)
 		s.phones[area].sync()
 	}
+	s.press(s.slipPath(2, 6), "Bùi Văn Khoa, 27 tuổi") // a name from another hamlet needs her answer, but only on the first slip
 	s.approveAll(6)
 	s.recordMove()
 }
